@@ -278,7 +278,7 @@ class Quiz(_message.Message):
     kept_open: _builtins.bool
     """For a student: they have used NewQuizAnswer.replaces or keep_open in the unfinished attempt, so they expect to hand it in."""
     can_change: _builtins.bool
-    """For a student: all nodes accept NewQuizAnswer.replaces and NewQuizHandIn."""
+    """Always true for a student: the nodes accept NewQuizAnswer.replaces and NewQuizHandIn."""
     needs_start: _builtins.bool
     """For a student: the next attempt begins with NewQuizStart. Until then, `questions` has only those of a finished attempt."""
     limit_seconds: _builtins.int

@@ -52,7 +52,7 @@ async def take_step(
     """Handles a button that goes to a question or to the list of answers, clears an answer, or hands in."""
     (place, attempt, *shown), (step, _dash, tag) = asked, step.partition("-")
     is_closed = bool(assignment_rules.refusal(assignment, chat.calendar))
-    if attempt != quiz.attempt or place >= len(quiz.questions) or not quiz.can_change:
+    if attempt != quiz.attempt or place >= len(quiz.questions):
         return await next_reply(chat, assignment, quiz)
     quiz = new_attempt(quiz) if quiz.finished and not is_closed else quiz
     if step == review.HAND_IN and shown not in ([], [assignment.version]) and not is_closed:

@@ -74,10 +74,10 @@ async def _show_attempt(
 ) -> Reply:
     answered = {each.question for each in quiz.answers}
     unanswered = [place for place in range(len(quiz.questions)) if place not in answered]
-    if assignment.past_due and text_answers.is_in_time(quiz) and not shows_page(chat, quiz):
+    if assignment.past_due and text_answers.is_in_time(quiz) and not chat.incoming.draws_blocks:
         remarks = [*remarks, _("The due date has passed. A further answer makes the whole quiz late.")]
     chat.time_left_ms = quiz.timed_attempt.left_ms if quiz.timed_attempt else 0
-    if shows_page(chat, quiz):
+    if chat.incoming.draws_blocks:
         chat.has_countdown = True
         for place in [each for each in unanswered if quiz.questions[each].essay][:1]:
             await undecided_texts.note_shown(chat, assignment, quiz, place, in_page=True)
@@ -103,10 +103,6 @@ async def _show_attempt(
 
 def new_attempt(quiz: Quiz) -> Quiz:
     return replace(quiz, answers=(), finished=False)
-
-
-def shows_page(chat: Chat, quiz: Quiz) -> bool:
-    return chat.incoming.draws_blocks and quiz.can_change
 
 
 def _about(chat: Chat, assignment: Assignment, quiz: Quiz) -> Facts:
@@ -143,9 +139,9 @@ def _introduction(chat: Chat, assignment: Assignment, quiz: Quiz) -> list[str]:
     return [
         _("{quiz} closes {when}", quiz=assignment.label, when=chat.calendar.until(closes)),
         *(late_period if closes > assignment.due else []),
-        _("Each answer is saved at once, and you can change it until you hand in.")
-        if quiz.can_change and not quiz.practice
-        else _("Each answer is saved at once, and cannot be changed."),
+        _("Each answer is saved at once, and cannot be changed.")
+        if quiz.practice
+        else _("Each answer is saved at once, and you can change it until you hand in."),
         _("To take a break, use /cancel. To continue later, open /quiz."),
         *_which_counts(assignment, quiz),
     ]

@@ -49,7 +49,7 @@ def ask_question(
     answer = answer_call(assignment, place, quiz.attempt)
     if is_chosen:
         answer += f":replaces={quiz.revisions[place]}"
-    elif quiz.can_change and not quiz.practice and review.is_last_answer(quiz):
+    elif not quiz.practice and review.is_last_answer(quiz):
         introduction = lines(
             introduction, _("This answer hands in the quiz. To check first, press “Review”.")
         )

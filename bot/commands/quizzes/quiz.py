@@ -267,7 +267,7 @@ def _confirm_if_late(
         return card(
             _("Not saved yet"),
             _("The due date has passed. A further answer makes the whole quiz late."),
-            buttons=[*save, *([review.review_button(assignment, quiz)] if quiz.can_change else [])],
+            buttons=[*save, review.review_button(assignment, quiz)],
         )
     return None
 

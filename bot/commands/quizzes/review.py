@@ -40,7 +40,7 @@ def ways_from(
     assignment: Assignment, quiz: Quiz, place: int, *, is_chosen: bool
 ) -> tuple[tuple[Button, ...], ...]:
     """The rows of buttons below a question. `is_chosen`: the student has come to it with such a button."""
-    if not quiz.can_change or (quiz.practice and not (quiz.kept_open or is_chosen)):
+    if quiz.practice and not (quiz.kept_open or is_chosen):
         return ()
     moves, others = [], []
     if place and not quiz.is_final(place - 1):

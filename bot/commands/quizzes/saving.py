@@ -15,7 +15,7 @@ from bot.commands.quizzes import (
     undecided_texts,
 )
 from bot.commands.quizzes.answer_results import answer_remark, result_card
-from bot.commands.quizzes.next_reply import next_reply, shows_page
+from bot.commands.quizzes.next_reply import next_reply
 from bot.commands.quizzes.question_message import drafts_card
 from bot.commands.submissions.submissions import receipt_line
 from bot.content.quiz_formats.display import (
@@ -51,8 +51,7 @@ async def save_answer(
     replaces: int | None = None,
 ) -> Reply:
     """The last answer hands in, unless the student has gone back, or has used the page."""
-    has_changed = changed_questions.has_changed(assignment, asked)
-    send = _answer_as_shown if has_changed and quiz.can_change else _answer_in_place
+    send = _answer_as_shown if changed_questions.has_changed(assignment, asked) else _answer_in_place
     return await send(chat, assignment, quiz, asked, words, replaces)
 
 
@@ -61,17 +60,10 @@ async def _answer_in_place(
 ) -> Reply:
     place, attempt, *shown = asked
     version = shown[0] if shown else None
-    is_current = not changed_questions.has_changed(assignment, asked)
-    try:
-        if place >= len(quiz.questions):
-            closed = assignment_rules.refusal(assignment, chat.calendar)
-            raise BadValue(closed or _("{assignment} has no such question.", assignment=assignment.label))
-        choices, number, text = parse_answer(quiz.questions[place], words)
-    except BadValue:
-        if is_current:
-            raise
-        # The words may answer the question that had this place.
-        return await _refuse_as_changed(chat, assignment, quiz, place, words)
+    if place >= len(quiz.questions):
+        closed = assignment_rules.refusal(assignment, chat.calendar)
+        raise BadValue(closed or _("{assignment} has no such question.", assignment=assignment.label))
+    choices, number, text = parse_answer(quiz.questions[place], words)
     try:
         receipt = await chat.lms.post(
             chat.request_id if replaces is None else f"{chat.request_id}-change",
@@ -84,11 +76,11 @@ async def _answer_in_place(
                 version=version,
                 text=text,
                 replaces=replaces,
-                keep_open=quiz.kept_open or shows_page(chat, quiz),
+                keep_open=quiz.kept_open or chat.incoming.draws_blocks,
             ),
         )
     except LmsError as error:
-        if error.reason == "QUESTION_CHANGED" or (error.reason == "INVALID_FIELD" and not is_current):
+        if error.reason == "QUESTION_CHANGED":
             return await _refuse_as_changed(chat, assignment, quiz, place, words)
         if error.reason not in ANSWERED | CLOSED:
             raise
@@ -97,16 +89,11 @@ async def _answer_in_place(
             with suppress(BadValue):  # it may have waited for the bot
                 return await keep_text(chat, assignment, quiz, asked, text, replaces)
         is_answered = attempt == quiz.attempt - quiz.finished and place in text_answers.present_answers(quiz)
-        if (
-            error.reason in {"CLOSED", "ATTEMPT_FINISHED"}
-            and not (text or is_answered)
-            and replaces is None
-            and quiz.can_change
-        ):
+        if error.reason in {"CLOSED", "ATTEMPT_FINISHED"} and not (text or is_answered) and replaces is None:
             # The nodes hold only an answer that names a revision.
             return await save_answer(chat, assignment, quiz, asked, words, replaces=0)
         remarks = [error.message] if error.reason in ANSWERED or not closed else []
-        if error.reason == "QUESTION_ANSWERED" and quiz.can_change and not quiz.is_final(place):
+        if error.reason == "QUESTION_ANSWERED" and not quiz.is_final(place):
             remarks = [
                 _(
                     "Not saved: question {number} has an answer. To change it, go back to it.",
@@ -143,7 +130,7 @@ async def _answer_as_shown(
                 draft=draft,
                 salt=undecided_texts.salt_of(chat, given.text),
                 replaces=replaces,
-                keep_open=quiz.kept_open or shows_page(chat, quiz),
+                keep_open=quiz.kept_open or chat.incoming.draws_blocks,
             ),
         )
     except LmsError as error:
@@ -269,7 +256,7 @@ async def _show_kept_text(chat: Chat, assignment: Assignment, words: str, versio
         return await next_reply(chat, assignment, quiz)
     # A message that was undecided keeps its position.
     draft = next((each for each in reversed(quiz.drafts) if each.text == words), quiz.drafts[-1])
-    if shows_page(chat, quiz):
+    if chat.incoming.draws_blocks:
         used = _("Your message is in the field of question {number}.", number=draft.question + 1)
         reply = await next_reply(chat, assignment, quiz, [used])
     else:

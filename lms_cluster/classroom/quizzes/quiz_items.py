@@ -35,9 +35,8 @@ from lms_cluster.classroom.quizzes.held_scores import holds_scores
 from lms_cluster.classroom.quizzes.key_readers import has_grade_from_staff
 from lms_cluster.classroom.quizzes.open_questions import open_question, question_at_close
 from lms_cluster.classroom.quizzes.timed_attempts import describe_clock
-from lms_cluster.classroom.rules_versions import CHANGED_ANSWERS_VERSION, WAITING_MARKS_VERSION
+from lms_cluster.classroom.rules_versions import WAITING_MARKS_VERSION
 from lms_cluster.classroom.standing.former_releases import hidden_students
-from lms_cluster.classroom.standing.kept_grades import reviewed_rules
 from lms_cluster.classroom.submissions.submissions import attempt_count, newest_submission, waiting_scores
 from lms_cluster.classroom.times import timestamp
 from protos import lms_pb2 as lms
@@ -121,7 +120,7 @@ def _show_draw(data: lms.Quiz, draw: Draw) -> None:
 def _in_written_order(assignment: Assignment, quiz: lms.NewQuiz, student: str, now_ms: int) -> lms.Quiz:
     attempt = 1 + attempt_count(assignment, student)
     data = lms.Quiz(title=assignment.title, practice=quiz.practice, attempt=attempt, settings=quiz.settings)
-    data.can_change = (reviewed_rules() or 0) >= CHANGED_ANSWERS_VERSION
+    data.can_change = True  # the bot of 0.9.0 reads it
     if not has_opened(assignment, now_ms):
         return data
     extensions = Extensions([assignment.number], student)
