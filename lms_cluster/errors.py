@@ -65,7 +65,7 @@ class LmsError(Exception):
 
     def stored(self) -> Refusal:
         """The part that is stored and covered by the history hash. It keeps the less specific reasons of
-        version 0.1.0, whose nodes must compute the same hash."""
+        version 0.1.0, because stored entries must give their original hash."""
         as_it_is = self.code not in _STORED_REASONS or self.reason in _STORED_AS_THEY_ARE
         return Refusal(
             code=self.code,

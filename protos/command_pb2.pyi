@@ -2798,8 +2798,8 @@ class Outcome(_message.Message):
     def refused(self) -> Global___Refusal: ...
     @_builtins.property
     def details(self) -> Global___ErrorDetails:
-        """For the response to the client. It is not stored and not part of the history hash, because nodes of 0.1.0 do
-        not know this field and must compute the same hash.
+        """For the response to the client. It is not stored and not part of the history hash, because the entries of
+        0.1.0 had no such field, and must give the same hash.
         """
 
     def __init__(

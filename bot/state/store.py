@@ -18,11 +18,7 @@ from shutil import copytree, disk_usage, rmtree
 from tempfile import mkdtemp
 from typing import Any
 
-from bot.core.chat_state import (
-    NEXT_MESSAGE,
-    ChatState,
-    Session,
-)
+from bot.core.chat_state import NEXT_MESSAGE, ChatState, Session
 from bot.core.files.converted_files import ConvertedFiles
 from bot.core.messages import Button, Reply, Role, Unfinished
 from bot.core.richtext import Span, Style, Text

@@ -31,10 +31,7 @@ from lms_cluster.classroom.materials.materials import is_late_after_solution
 from lms_cluster.classroom.operations import POSTS
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.publishing.publications import with_solutions_of_weeks
-from lms_cluster.classroom.rules_versions import (
-    GATE_VERSION,
-    LATE_HOLD_VERSION,
-)
+from lms_cluster.classroom.rules_versions import GATE_VERSION, LATE_HOLD_VERSION
 from lms_cluster.classroom.submissions.submissions import (
     has_unlimited_attempts,
     is_past_due,

@@ -929,7 +929,7 @@ class NewResolution(_message.Message):
     @_builtins.property
     def dismissed_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """By an instructor, instead of query_id: at most 1,000 questions that no longer count as a gap. Their threads do not change, nobody
-        is notified, and the response has no item. Refused with NODES_OUTDATED until all nodes know it.
+        is notified, and the response has no item.
         """
 
     def __init__(
@@ -965,7 +965,7 @@ class NewAnswer(_message.Message):
     """With `publish`: how the FAQ shows the question. A private question can be published only with other words than its own."""
     @_builtins.property
     def same_query_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
-        """The following fields need a text, and are refused with NODES_OUTDATED until all nodes know them.
+        """The following fields need a text.
         At most 1,000 further questions that get the same answer. They are not added to the FAQ.
         """
 

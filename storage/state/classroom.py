@@ -73,7 +73,7 @@ class _Batch:
         if entry.kind is EntryKind.COMMAND:
             outcome = self.outcome_of(entry)
             response = hashed = _serialized(outcome)
-            # Version 0.1.0 does not know `details`, and its nodes must get the same history hash.
+            # Version 0.1.0 had no `details`, and stored entries must give their original history hash.
             if outcome.HasField("details"):
                 outcome.ClearField("details")
                 hashed = _serialized(outcome)

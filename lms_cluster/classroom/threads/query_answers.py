@@ -3,9 +3,7 @@
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import STAFF
-from lms_cluster.classroom.questions.answers import (
-    reply_as_staff,
-)
+from lms_cluster.classroom.questions.answers import reply_as_staff
 from lms_cluster.classroom.questions.query_items import question_item
 from lms_cluster.classroom.questions.visibility import readable_question
 from protos import lms_pb2 as lms
