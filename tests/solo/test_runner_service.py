@@ -120,6 +120,13 @@ async def test_a_runner_gets_nothing_but_the_files_of_its_own_claim(lab: Lab) ->
     assert (await refusal(lab.runner.download(run, run.files[0].sha256))).reason == "CLAIM_LOST"
 
 
+async def test_a_runner_that_knows_no_exercises_gets_no_run(lab: Lab) -> None:
+    await lab.ann.hand_in(b"sorted")
+    request = runner_pb2.ClaimRunRequest(environments=[{"name": "default"}])
+    assert "this runner is too old" in str(await refusal(lab.runner.call("ClaimRun", request)))
+    await lab.runner.claim()
+
+
 async def test_only_an_operator_revokes_a_token_and_its_claims_end_at_once(lab: Lab) -> None:
     await lab.ann.hand_in(b"sorted")
     run, nodes = await lab.runner.claim(), {"solo": lab.classroom.address}
