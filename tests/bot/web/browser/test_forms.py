@@ -101,6 +101,7 @@ async def test_an_assignment_is_created_and_changed_with_its_forms(site) -> None
     await grace.press("Save", "Late penalty: 10% of the points for every day started → none")
 
 
+@pytest.mark.long
 async def test_edits_outlive_a_typed_answer_and_an_ended_session_for_their_author_only(site) -> None:
     tab = await site.open("grace")
     tab.failures_allowed = "401|409"
