@@ -60,7 +60,7 @@ FILLED = {
     "/regradewindow": {"days": "7"},
     "/course change=title": {"title": "Soils x=1", "zone": "UTC"},
     "/latedays": {"days": "5", "max": "2"},
-    "/weights": {"groups": 'Home work 100 drop 1: "Sums" "Roles"', "rules": "equal Home work"},
+    "/weights": {"groups": 'Home work 100 drop 1: "Sums" "Roles" "Other"', "rules": "equal Home work"},
     "/finalgrade ada": {"student": "ada", "grade": "85%", "reason": "An oral exam."},
     "/letters": {"scale": "A 89.5; F 0", "round": "yes", "exact": "yes"},
     "/scale": {"numbers": "1 to 7 step 0.1 pass 4 at 60%"},
@@ -188,6 +188,9 @@ async def test_every_field_of_every_form_comes_back_with_its_words(room, monkeyp
             await ada.press("Hand in")
             await grace.say("/gradenext A1 submission=S1 comment=Why? points=-1")
             kept = {"comment": "C1"}
+        if line == "/ratinggrades":  # with only one assignment, it asks nothing
+            await grace.say("/newassignment Other 10 +7d Write.")
+            await grace.press("Confirm")
         if line == "/team":
             await grace.say("/setteams A1 up to 3")
             await grace.press("Confirm")

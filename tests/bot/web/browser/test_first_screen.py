@@ -195,7 +195,6 @@ async def test_a_phone_hides_no_frequent_place_or_action(site) -> None:
 async def test_back_a_reload_and_the_overview_show_the_present_state_of_work(site) -> None:
     grace, elsewhere = await site.other("grace"), await site.other("ada")
     await grace.say("/newassignment Essay 20 +5d Write.", files=[await grace.upload("task.txt", b"Why?")])
-    await grace.press("Done")
     await grace.press("Confirm")
     await grace.say(
         "/newquiz Raft +7d", files=[await grace.upload("q.txt", b"Who elects?\n* voters\n- clients")]
