@@ -20,7 +20,7 @@ def test_a_broken_configuration_is_named_with_its_place(tmp_path: Path) -> None:
     LocalCluster.create(tmp_path, node_count=3)
     path = tmp_path / "cluster.toml"
     path.write_text(path.read_text().replace('time_zone = "UTC"', 'time_zone = "Mars/Olympus"'))
-    with pytest.raises(ClusterError, match=r"cluster\.toml\.time_zone: 'Mars/Olympus'"):
+    with pytest.raises(ClusterError, match=r"cluster\.toml: time_zone: 'Mars/Olympus'"):
         LocalCluster.open(tmp_path)
 
 
