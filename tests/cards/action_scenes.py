@@ -83,11 +83,15 @@ async def _correct_quiz(course):
 
 
 async def _type_score(course):
-    request = GridRequest(row_count=10, assignment="A2")
-    view = (await course.act("grace", _call("gradebook", request))).reply.result
-    row = next(each for each in view.rows if each.cells[0].submission_id == "S4")
-    edit = CellEdit(row.student, 900, row.cells[0].value, row.cells[0].attempt)
-    return _call("enter_scores", GridEdit((ColumnEdit("A2", view.columns[0].maximum, (edit,)),)))
+    view = (await course.act("grace", _call("gradebook", GridRequest(row_count=10)))).reply.result
+    ((student, cell, column),) = (
+        (row.student, cell, column)
+        for row in view.rows
+        for cell, column in zip(row.cells, view.columns, strict=True)
+        if cell.submission_id == "S4"
+    )
+    edit = CellEdit(student, 900, cell.value, cell.attempt)
+    return _call("enter_scores", GridEdit((ColumnEdit("A2", column.maximum, (edit,)),)))
 
 
 async def _hand_in(course):
