@@ -341,6 +341,10 @@ def read_cluster_file(path: Path) -> ClusterFile:
         return ClusterFile.model_validate(values, context=path.resolve().parent)
     except OSError as error:
         cause = error.strerror or str(error)
+    except UnicodeDecodeError:
+        cause = "is not UTF-8; save it as UTF-8"
+    except tomllib.TOMLDecodeError as error:
+        cause = f'{error}; write key = "text", with straight quotation marks, and each key only once'
     except ValidationError as error:
         # A misspelt key also makes the right one missing.
         cause = _described(min(error.errors(), key=lambda each: each["type"] != "extra_forbidden"))
@@ -355,6 +359,8 @@ def _described(error: ErrorDetails) -> str:
         unknown = place.pop()
         fields = (_TABLES[place[0]] if place else ClusterFile).model_fields
         cause = f"unknown key {unknown!r}; known are {', '.join(fields[key].alias or key for key in fields)}"
+        if place and unknown in ClusterFile.model_fields and unknown not in _TABLES:
+            cause += f". If {unknown} is for the whole cluster, move it above the first table"
     elif error["type"] in _CAUSES:
         cause = _CAUSES[error["type"]].format_map(values)
     else:

@@ -130,11 +130,21 @@ def test_any_title_is_written_so_that_it_is_read_again(tmp_path: Path, title: st
         ('data = "n1"', 'data = "n1"\nmetrics = "9101"', r'nodes\[0\].metrics: expected "host:port"'),
         ("title =", 'web_url = "http://class.example.org"\ntitle =', "web_url: must begin with https"),
         ("title =", "title", "cluster.toml: "),
+        ('id = "n2"', "id = n2", r'at line \d+, column 6\); write key = "text"'),
+        ('data = "n1"', 'data = "n1"\nstaff_file_mb = 5', "staff_file_mb .* move it above the first table"),
     ],
 )
 def test_a_mistake_is_told_with_its_place(tmp_path: Path, old: str, new: str, complaint: str) -> None:
     with pytest.raises(ConfigError, match=complaint):
         load_config(written(tmp_path, GOOD.replace(old, new)))
+
+
+@pytest.mark.parametrize("encoding", ["cp1252", "utf-16"])
+def test_a_file_that_is_not_utf_8_is_told(tmp_path: Path, encoding: str) -> None:
+    path = written(tmp_path, GOOD)
+    path.write_text(GOOD.replace("Distributed Systems", "Übung"), encoding=encoding)
+    with pytest.raises(ConfigError, match="is not UTF-8; save it as UTF-8"):
+        load_config(path)
 
 
 def test_a_file_that_is_not_there_is_told(tmp_path: Path) -> None:
