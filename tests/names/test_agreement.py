@@ -135,7 +135,7 @@ async def test_every_argument_and_its_completion_find_the_same(course: Course, s
     assert not wrong, "\n".join(map(str, wrong))
 
 
-@pytest.mark.parametrize("seed", seeds(6))
+@pytest.mark.parametrize("seed", seeds(6, in_every_run=0))
 async def test_lists_and_sentences_find_what_arguments_find(course: Course, seed: int) -> None:
     random, wrong = Random(seed), []
     grace, root = await course.sign_in("grace"), await course.sign_in("root")

@@ -63,9 +63,8 @@ def messages(role: Role, random: Random, rounds: int) -> Iterator[str]:
             yield "/cancel"
 
 
-@pytest.mark.parametrize(
-    ("seed", "rounds"), [(1, 1), *(pytest.param(seed, 2, marks=pytest.mark.long) for seed in range(2, 12))]
-)
+@pytest.mark.long
+@pytest.mark.parametrize(("seed", "rounds"), [(1, 1), *((seed, 2) for seed in range(2, 12))])
 async def test_plain_messages_save_nothing(
     course: Course, seed: int, rounds: int, caplog: pytest.LogCaptureFixture
 ) -> None:
