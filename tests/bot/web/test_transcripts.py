@@ -82,6 +82,8 @@ class Speaker:
             before, self._heard[message["id"]] = self._heard.get(message["id"]), message
             buttons = buttons_of(message)
             lost_buttons = before and before["spans"] == message["spans"]
+            if before and message["isRevised"]:
+                continue  # something was taken back from an earlier reply
             if message["own"] or (lost_buttons and all(each in buttons_of(before) for each in buttons)):
                 continue
             labels, data = [each["label"] for each in buttons], [each["data"] for each in buttons]
