@@ -267,6 +267,7 @@ IN_FILES = {
     link_slips.HEAD,
     *roster_statuses.WORDS.values(),
     "ID number",
+    "Mac Roman",
     "Email address",
     "Full name",
     "course.toml, late_days",

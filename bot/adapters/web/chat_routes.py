@@ -403,6 +403,7 @@ class ChatRoutes:
         return tuple(filter(None, found))
 
     async def _stay_signed_in(self, request: web.Request) -> web.Response:
+        signed_in(request)
         chat, body = browser_of(request).chat, await body_of(request)
         require_owner(body, chat, self._store.load(chat))
         return await short_sessions.stay_signed_in(request)

@@ -70,6 +70,9 @@ async def deadline(tmp_path):
         async with room.server, room.pages:
             await room.restart(moves_calendar=True)
             deadline.grace = await room.open("grace")
+            await deadline.grace.request(
+                "POST", "api/own-device", json={"owner": deadline.grace.chat["owner"]}
+            )
             due = f"{datetime.now(UTC) + timedelta(days=2):%Y-%m-%d} 12:00"
             for title in ("Essay", "Report"):
                 await deadline.grace.say(f'/newassignment {title} 10 "{due}" Write.')

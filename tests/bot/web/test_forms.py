@@ -1,6 +1,5 @@
 """The forms of commands, through the web chat's protocol."""
 
-import asyncio
 import re
 
 import pytest
@@ -166,7 +165,11 @@ async def test_files_stay_in_a_form_that_asks_for_their_item(room) -> None:
 
 async def test_every_field_of_every_form_comes_back_with_its_words(room, monkeypatch) -> None:
     # A form comes back only with a card or a refusal, so here none saves at once.
-    monkeypatch.setattr(DialogRunner, "_has_form_confirmed", lambda *arguments: asyncio.sleep(0, False))
+
+    async def never(*arguments) -> bool:
+        return False
+
+    monkeypatch.setattr(DialogRunner, "_has_form_confirmed", never)
     with_forms = {each.name for each in full_registry().commands.values() if each.has_form}
     assert with_forms - {"join"} == {line.split()[0][1:] for line in FILLED}
     grace, root = await with_assignment(room), await room.open("root")
