@@ -327,7 +327,7 @@ def load_config(path: Path) -> ClusterConfig:
     try:
         file = cluster_file.read_cluster_file(path)
     except ValueError as error:
-        raise ConfigError(str(error)) from None
+        raise ConfigError(str(error)) from error.__cause__
     services = () if file.push_services is False else (*KNOWN_SERVICES, *file.push_services)
     return ClusterConfig(
         file.title,

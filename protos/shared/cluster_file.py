@@ -340,7 +340,7 @@ def read_cluster_file(path: Path) -> ClusterFile:
         values = tomllib.loads(path.read_text(encoding="utf-8-sig"))
         return ClusterFile.model_validate(values, context=path.resolve().parent)
     except OSError as error:
-        cause = error.strerror or str(error)
+        raise ValueError(f"{path}: {error.strerror or error}") from error
     except UnicodeDecodeError:
         cause = "is not UTF-8; save it as UTF-8"
     except tomllib.TOMLDecodeError as error:
