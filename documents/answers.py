@@ -13,12 +13,12 @@ from itertools import pairwise
 
 from documents import fences
 from documents.formats import Format, format_of
-from documents.formats.notebook.cells import Source, sources_of
 from documents.hidden.code import options_of
 from documents.solution_sections import EXERCISE, TITLE_LINES, Genre, genre_of
 from documents.text import with_line_feeds
 from documents.text_files import readable
 from documents.visible_lines import Line, visible_lines
+lazy from documents.formats.notebook.cells import Source, sources_of
 
 LINE_CHARACTERS_MAX = 500
 PLACEHOLDER_WORDS_MAX = 12

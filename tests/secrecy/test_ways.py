@@ -52,7 +52,9 @@ def items_of(story: Story, reader: Person) -> dict[tuple[int, str], lms.Item]:
     found = {}
     for kind in SHARED_KINDS:
         with suppress(LmsError):
-            listed = story.course.get(reader.username, kind, page_size=PAGE_SIZE_MAX).items
+            # Otherwise the list has a question to the tutor only once staff have reviewed it.
+            wanted = {"threads": lms.THREAD_SELECTION_WITH_TUTOR} if kind == lms.KIND_THREAD else {}
+            listed = story.course.get(reader.username, kind, filter=wanted, page_size=PAGE_SIZE_MAX).items
             found |= {(kind, item.id): item for item in listed}
     return found
 
