@@ -9,7 +9,6 @@ from PIL import Image, ImageOps
 
 from bot.client import LmsClient, Submission
 from bot.content.files import photos
-from documents.photo_pages import as_page, pdf_of, ready_page
 from protos.limits import CHUNK_BYTES
 from storage.state import blobs
 from tests.bot.files.photos import PLACE, from_camera, large_photo, pages_of, photo
@@ -231,13 +230,14 @@ async def test_photos_are_reduced_until_the_pdf_is_within_the_limit(
 
 
 @pytest.mark.filterwarnings("ignore:.*malformed MPO")
-async def test_a_draft_of_the_last_release_becomes_the_same_pdf(room: Room, ada: Page, monkeypatch) -> None:
-    """That release has stored small photos as they came."""
+async def test_photos_that_were_stored_unchanged_are_joined(room: Room, ada: Page, monkeypatch) -> None:
+    """0.8.0 has stored small photos as they came."""
 
     async def unchanged(file, content):
         return file.media_type, content
 
     monkeypatch.setattr("bot.state.attempts.reduced", unchanged)
-    await send_photos(ada, *(sent := [from_camera(1), from_camera(2)]))
+    await send_photos(ada, from_camera(1), from_camera(2))
     _text, (pdf,) = await hand_in(room, ada)
-    assert pdf == b"".join(pdf_of([(ready_page(as_page(each)), 0) for each in sent]))
+    assert [number for number, _rotation in pages_of(pdf)] == [1, 2]
+    assert PLACE not in pdf

@@ -61,7 +61,8 @@ async def test_lists_have_parts_and_an_assistant_begins_with_their_section(room,
     assert (await place(grace, "pending", section="Lab"))["buttons"][0]["data"] == "gradenext:section=Lab"
     exports = await place(grace, "gradebook_menu", menu="export", section="Lab")
     assert exports["buttons"][0]["data"] == "gradebook:section=Lab:xlsx"
-    own, whole = await place(tom, "gradebook"), await place(tom, "gradebook", section="all")
+    own = await place(tom, "gradebook")
+    whole = await place(tom, "gradebook", conditions=[{"name": "section", "value": "all"}])
     assert [each["name"] for each in own["students"]] == ["Edsger"]
     assert (len(whole["students"]), own["mayRelease"]) == (3, False)
     assert "changeassignment" in json.dumps(await place(grace, "assignments", item="A1"))

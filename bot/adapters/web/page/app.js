@@ -8,7 +8,6 @@ import { AccountsCard, followDemo, OwnExamples } from "./demo.js";
 import { entrance, followDesk, returnToDesk, showsDesk } from "./desk/entrance.js";
 import { device } from "./device/own.js";
 import { followDevice } from "./device/session.js";
-import { ShortSession } from "./device/short_session.js";
 import { ignoreDoublePresses } from "./double_presses.js";
 import { FailedActions } from "./failed_actions.js";
 import { input, isTouch, keepFocus, typeIntoInput } from "./focus.js";
@@ -16,7 +15,7 @@ import { History } from "./history.js";
 import { IconButton, icon } from "./icons.js";
 import { followAddress, go, navigation, shownTask } from "./navigation.js";
 import { followNotices, Notice, UndoOffer } from "./notice.js";
-import { LoadedDesk, LoadedPlace, LoadedPoll, LoadedTask, LoadedWorks } from "./on_demand.js";
+import { LoadedDesk, LoadedPlace, LoadedPoll, LoadedSession, LoadedTask, LoadedWorks } from "./on_demand.js";
 import { isSignOut, outbox } from "./outbox.js";
 import { followOverview, noteFirstStep, Overview, showsPlace } from "./overview.js";
 import { followPolls } from "./poll/current.js";
@@ -65,7 +64,7 @@ function App() {
           ${user && html`<${GroupTabs} />`}
           ${user && html`<${WaysBack} toPlace=${Boolean(place) && !layout} />`}
           <div class="panes ${layout} ${place && address === place ? "in-place" : ""} ${user && isBeside ? "wide" : ""} ${task ? "with-task" : ""}">
-            ${layout && !place && html`<${Overview} places=${html`<${FoldedPlaces} />`}><${ShortSession} /><${OwnExamples} /><//>`}
+            ${layout && !place && html`<${Overview} places=${html`<${FoldedPlaces} />`}><${LoadedSession} /><${OwnExamples} /><//>`}
             ${user && place && html`<${LoadedPlace} key="${generation} ${isThreads(place) ? "questions" : withoutSpot(place)}" address=${place} isShown=${Boolean(layout)} />`}
             ${user && html`<${LoadedTask} id=${task} isLikely=${address !== OVERVIEW} />`}
             ${layout === "beside" && html`<${ChatHeader} />`}

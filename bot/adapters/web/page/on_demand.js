@@ -4,6 +4,7 @@
 import { DEVICE, GRADEBOOK, isEditor, isReview, isScans, isThreads, STUDENTS, sheetAt } from "./addresses.js";
 import { importInTurn } from "./api.js";
 import { MODULES } from "./blocks.js";
+import { chat } from "./chat.js";
 import { focusChat } from "./focus.js";
 import { works } from "./hand_in/begun.js";
 import { current } from "./poll/current.js";
@@ -68,6 +69,18 @@ export function LoadedTask({ id, isLikely }) {
   if (!id || !module) return null;
   if (module !== "failed") return html`<${module.Task} key=${id} id=${id} />`;
   return html`<p class="banner" role="alert">${_("This part cannot be shown. Reload the page.")}</p>`;
+}
+
+/** Without its code, the session stays short. */
+export function LoadedSession() {
+  const isNeeded = useStore(chat).endsWithBrowser;
+  const [module, setModule] = useState(
+    /** @type {typeof import("./device/short_session.js") | null} */ (null),
+  );
+  useEffect(() => {
+    if (isNeeded) import("./device/short_session.js").then(setModule, () => {});
+  }, [isNeeded]);
+  return module && html`<${module.ShortSession} />`;
 }
 
 export function LoadedWorks() {
