@@ -64,6 +64,7 @@ def pytest_collection_finish() -> None:
 @pytest.hookimpl(tryfirst=True)  # before `-m` selects
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     tiers.add_marks(items)
+    tiers.sample_costly_files(config, items)
     selected = tiers.selected(config, items)
     config.hook.pytest_deselected(items=list(set(items) - set(selected)))
     items[:] = selected

@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.fixed_set import SAMPLED, beyond_the_sample
 from tests.scheduling import FIRST, LAST
 from tests.tiers import SLOW_PATHS, too_slow
 
@@ -27,6 +28,12 @@ def test_measurement(): ...
 def test_format(form): ...
 """,
     "tests/test_model.py": "import pytest\npytestmark = pytest.mark.slow\ndef test_in_slow_file(): ...",
+    "tests/tutor/test_costly.py": """
+from pytest import mark
+@mark.slow
+@mark.parametrize("number", [1, 2, 3, 4])
+def test_costly(number): ...
+""",
     "tests/system/test_nodes.py": """
 from pytest import mark
 def test_in_slow_folder(): ...
@@ -35,7 +42,7 @@ def test_failover(): ...
 """,
 }
 QUICK = {"plain", "failover"}
-SLOW = {"marked", "in_slow_file", "in_slow_folder", "format[pdf]"}
+SLOW = {"marked", "in_slow_file", "in_slow_folder", "format[pdf]", "costly[1]", "costly[2]", "costly[3]"}
 
 
 @pytest.mark.slow
@@ -44,12 +51,13 @@ SLOW = {"marked", "in_slow_file", "in_slow_folder", "format[pdf]"}
     [
         ("--durations 1 -n auto --maxprocesses 1", QUICK),
         ("-m slow", SLOW),
-        ("tests", QUICK | SLOW),
-        ("-m long", {"measurement", "format[docx]", "format[odt]"}),
+        ("tests", QUICK | SLOW | {"costly[4]"}),
+        ("-m long", {"measurement", "format[docx]", "format[odt]", "costly[4]"}),
     ],
 )
 def test_the_arguments_select_a_tier(tmp_path: Path, arguments: str, expected: set[str]) -> None:
     (tmp_path / "tests/system").mkdir(parents=True)
+    (tmp_path / "tests/tutor").mkdir()
     (tmp_path / "pyproject.toml").symlink_to(ROOT / "pyproject.toml")
     for name, text in FILES.items():
         (tmp_path / name).write_text(text)
@@ -65,6 +73,17 @@ def test_the_arguments_select_a_tier(tmp_path: Path, arguments: str, expected: s
 
 def test_the_paths_that_decide_about_tiers_and_workers_exist():
     assert [path for path in (*SLOW_PATHS, *FIRST, *LAST) if not (ROOT / path).exists()] == []
+
+
+def test_the_paths_of_the_fixed_set_exist():
+    paths = [path for area in SAMPLED for path in (area.path, *area.whole_paths())]
+    assert [path for path in paths if not any(ROOT.glob(f"{path}*"))] == []
+
+
+def test_a_file_of_secrecy_or_grades_keeps_all_its_tests():
+    files = ["bot/web/test_retractions", "secrecy/test_ways", "raft/core/test_votes", "bot/web/test_zones"]
+    tests = [f"tests/{file}.py::test_{number}" for file in files for number in range(4)]
+    assert beyond_the_sample(tests) == {"tests/bot/web/test_zones.py::test_3"}
 
 
 def test_a_test_is_too_slow_in_comparison_with_the_others():

@@ -7,6 +7,7 @@ from statistics import fmean
 
 import pytest
 
+from tests.fixed_set import beyond_the_sample
 from tests.scheduling import WITH_PYTORCH
 
 SLOW_PATHS = ("tests/system/", "tests/bot/web/browser/", *WITH_PYTORCH)
@@ -44,6 +45,21 @@ def add_marks(items: list[pytest.Item]) -> None:
         has_slow_path = item.nodeid.startswith(SLOW_PATHS) and not item.get_closest_marker("quick")
         if has_slow_path or item.get_closest_marker("long"):
             item.add_marker("slow")
+
+
+def sample_costly_files(config: pytest.Config, items: list[pytest.Item]) -> None:
+    """Adds `long` to the tests beyond the fixed set. A run of a path or a word keeps them, since its author
+    wants to see these tests."""
+    expression = config.getoption("markexpr")
+    has_paths = config.args_source is pytest.Config.ArgsSource.ARGS
+    is_slow_tier = expression == "slow" and not (has_paths or config.getoption("keyword"))
+    if not (is_slow_tier or "long" in expression):
+        return
+    slow = [item for item in items if item.get_closest_marker("slow") and not item.get_closest_marker("long")]
+    beyond = beyond_the_sample(item.nodeid for item in slow)
+    for item in slow:
+        if item.nodeid in beyond:
+            item.add_marker("long")
 
 
 def selected(config: pytest.Config, items: list[pytest.Item]) -> list[pytest.Item]:

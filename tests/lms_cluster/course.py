@@ -27,6 +27,7 @@ from protos.command_pb2 import (
     Section,
 )
 from protos.lms_pb2 import (
+    EVENT_KIND_TAKEN_BACK,
     ROLE_ADMINISTRATOR,
     ROLE_INSTRUCTOR,
     ROLE_STUDENT,
@@ -227,6 +228,10 @@ class Course:
     def events(self, username: str, cursor: str = "0.0", limit: int = 1_000) -> list[WatchResponse]:
         with self.classroom.reading(), exact_until(exact_until_ms()):
             return events_after(principal_of(token(username)), cursor, limit, self.now_ms)
+
+    def notifications(self, username: str) -> list[WatchResponse]:
+        """The events, except those that only make a client check its copies again."""
+        return [each for each in self.events(username) if each.kind != EVENT_KIND_TAKEN_BACK]
 
 
 PEOPLE = {

@@ -160,10 +160,11 @@ async def test_only_the_withdrawn_source_loses_its_button(
     classroom.set_tutor(lambda _question, _passages: answer)
     await ada.run("ask", to=Recipient.TUTOR, question="Who sets clocks anew?")
     await grace.run("withdrawmaterial", material="M1")
-    for reader in (ada, grace):
+    # The student no longer gets the answer, which quotes the withdrawn source.
+    for reader, expected in ((ada, []), (grace, [Button("Open “On clocks” (2)", "source:Q2:2")])):
         reply = await reader.run("questions", question="Q2")
         sources = [each for row in reply.buttons for each in row if each.label.startswith("Open “")]
-        assert sources == [Button("Open “On clocks” (2)", "source:Q2:2")]
+        assert sources == expected
 
 
 async def test_a_quote_is_still_marked_after_its_file_was_read_again(opened: Opened) -> None:

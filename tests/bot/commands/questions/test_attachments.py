@@ -72,7 +72,7 @@ async def test_files_reach_the_other_side_and_the_export_but_not_the_faq(course:
     assert "has 0 files" in await bilal.say("/questions Q4 3")
     await amara.say("/whoami export")
     (archive,) = received(amara).values()
-    assert ZipFile(BytesIO(archive)).read("question_file/file-1.jpg").rstrip() == b"content of amara.jpg"
+    assert ZipFile(BytesIO(archive)).read("post_file/file-1.jpg").rstrip() == b"content of amara.jpg"
 
 
 async def test_a_question_with_a_file_begins_a_new_conversation(course: Course) -> None:

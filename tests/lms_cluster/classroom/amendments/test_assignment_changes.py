@@ -337,12 +337,12 @@ def test_a_date_that_moves_to_today_needs_no_reminder(course: Course) -> None:
 def test_the_opening_is_announced_at_the_new_time(course: Course) -> None:
     new(course, due=at(course.now_ms + 9 * DAY), opens=at(course.now_ms + DAY))
     assert not change(course, opens=at(course.now_ms + 2 * DAY)).effects.notified
-    assert not course.events("ann")
+    assert not course.notifications("ann")
     with course.classroom.reading():
         assert assignments_to_announce(course.now_ms + DAY) == []
         assert assignments_to_announce(course.now_ms + 2 * DAY) == ["A1"]
     change(course, opens=None)
-    assert [event.kind for event in course.events("ann")] == [EVENT_KIND_ASSIGNMENT_PUBLISHED]
+    assert [event.kind for event in course.notifications("ann")] == [EVENT_KIND_ASSIGNMENT_PUBLISHED]
     with course.classroom.reading():
         assert assignments_to_announce(course.now_ms + 2 * DAY) == []
 

@@ -31,7 +31,7 @@ def test_students_no_longer_see_it_in_lists_and_are_notified(course: Course) -> 
     withdraw(course)
     assert course.ids("ann", KIND_ASSIGNMENT) == ["A2"]
     assert course.ids("grace", KIND_ASSIGNMENT) == ["A1", "A2"]
-    event = course.events("ann")[-1]
+    event = course.notifications("ann")[-1]
     assert (event.kind, event.item.id) == (EVENT_KIND_ASSIGNMENT_WITHDRAWN, "A1")
     assert event.item.assignment.withdrawn
 
@@ -74,7 +74,7 @@ def test_nobody_is_reminded_of_it(course: Course) -> None:
     opening = NewAssignment(title="Later", points=10, due=at(due_ms), opens=at(course.now_ms + DAY))
     course.accepted("grace", create_assignment=opening)
     withdraw(course)
-    assert not course.events("ann")
+    assert not course.notifications("ann")
     with course.classroom.reading():
         assert assignments_to_announce(due_ms - 2 * DAY) == []
     course.assignment(due_ms=due_ms)

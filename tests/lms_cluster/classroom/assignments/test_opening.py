@@ -60,7 +60,10 @@ def read_by(course: Course, username: str) -> set[str]:
 def test_students_keep_what_had_opened_and_get_no_more(
     course: Course, stop: Callable[[Course], None], hours: int, readable: set[str]
 ) -> None:
-    course.now_ms += hours * HOUR_MS
+    if hours:
+        course.now_ms += HOUR_MS
+        course.accepted("ann", answer_quiz={"assignment_id": "A2", "attempt": 1, "text": "A guess."})
+        course.now_ms += (hours - 1) * HOUR_MS
     stop(course)
     course.now_ms += 10 * HOUR_MS
     assert read_by(course, "ann") == readable

@@ -114,12 +114,12 @@ def test_a_release_has_the_review_that_came_just_before_it(course: Course, essay
 
 def test_a_change_after_the_release_is_a_draft_until_it_is_taken_back(course: Course, essay: Essay) -> None:
     course.release("A1")
-    events = len(course.events("bob"))
+    events = len(course.notifications("bob"))
     for earned, waiting in ((1_800, ["bob"]), (400, [])):
         course.accepted("ann", write_review={"id": "B1", "earned": earned, "feedback": "Changed."})
         assert run_leader(course) and not run_leader(course)
         assert (drafts(course), points(course, reader="bob")) == (waiting, {"bob": 4})
-    assert len(course.events("bob")) == events
+    assert len(course.notifications("bob")) == events
 
 
 def test_typed_points_stay_until_they_are_undone(course: Course, essay: Essay) -> None:

@@ -11,6 +11,7 @@ pytestmark = pytest.mark.slow
 
 def test_the_extension_of_a_disabled_student_hides_no_answers(course: Course) -> None:
     quiz = publish(course)
+    finish(course)
     extension = {"assignment_id": quiz, "student": "bob", "due": at(CLOSES + 9 * HOUR)}
     course.accepted("grace", grant_extension=extension)
     course.now_ms = CLOSES + HOUR
