@@ -314,6 +314,12 @@ class Tab:
         await asked.press("Enter")
         await expect(self.page.locator(".titles")).to_contain_text(username)
 
+    async def shows_sign_in(self) -> None:
+        """After the end of a session. What is typed before the form appears belongs to the earlier user, and
+        is dropped."""
+        await expect(self.page.locator(".titles")).to_contain_text("Not signed in")
+        await expect(self.page.get_by_role("textbox", name="User name").last).to_be_visible()
+
     async def check_screen(self, name: str) -> None:
         """Nothing scrolls sideways, and axe-core finds nothing in light and dark. It skips the rest of the
         test without axe-core."""

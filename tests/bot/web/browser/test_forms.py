@@ -115,15 +115,11 @@ async def test_edits_outlive_a_typed_answer_and_an_ended_session_for_their_autho
     await expect(tab.page.locator("form.checking").get_by_label("Title")).to_have_value("Unannounced test")
     await expect(tab.button("Confirm")).to_have_count(0)
 
-    async def sign_in(username: str) -> None:
-        await expect(titles).to_contain_text("Not signed in")
-        await expect(tab.page.get_by_role("textbox", name="User name").last).to_be_visible()
-        await tab.sign_in(username)
-
     for username in ("linus", "grace"):
         ((_chat, session),) = site.served.adapter.store.sessions()
         await site.client.as_user(session.token).logout()
-        await sign_in(username)
+        await tab.shows_sign_in()
+        await tab.sign_in(username)
         if username == "linus":
             assert "Unannounced" not in await kept_by(tab) + await tab.page.evaluate(FILLED)
     await expect(form.get_by_label("Title")).to_have_value("Unannounced test")

@@ -162,7 +162,7 @@ async def test_unsent_text_waits_for_its_author_when_a_session_ends_without_a_si
 
     await root.say("/disable ada")
     await root.press("Confirm")
-    await expect(titles).to_contain_text("Not signed in")
+    await tab.shows_sign_in()
     await expect(tab.box).to_have_value("")
     await tab.sign_in("linus")
     assert "long answer" not in await kept_by(tab)
