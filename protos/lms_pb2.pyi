@@ -17,6 +17,7 @@ from protos.lms import attendance_pb2 as _attendance_pb2
 from protos.lms import autograders_pb2 as _autograders_pb2
 from protos.lms import class_lists_pb2 as _class_lists_pb2
 from protos.lms import course_pb2 as _course_pb2
+from protos.lms import effect_values_pb2 as _effect_values_pb2
 from protos.lms import effects_pb2 as _effects_pb2
 from protos.lms import events_pb2 as _events_pb2
 from protos.lms import files_pb2 as _files_pb2
@@ -319,6 +320,34 @@ from protos.lms.drafts_pb2 import OwnDrafts as OwnDrafts
 from protos.lms.drafts_pb2 import SaveDraftsRequest as SaveDraftsRequest
 from protos.lms.drafts_pb2 import SaveDraftsResponse as SaveDraftsResponse
 from protos.lms.drafts_pb2 import SavedDrafts as SavedDrafts
+from protos.lms.effect_values_pb2 import ChangesUnit as ChangesUnit
+from protos.lms.effect_values_pb2 import ClassDue as ClassDue
+from protos.lms.effect_values_pb2 import ExtendsFor as ExtendsFor
+from protos.lms.effect_values_pb2 import ForTeam as ForTeam
+from protos.lms.effect_values_pb2 import GivesZeros as GivesZeros
+from protos.lms.effect_values_pb2 import HandsInAfterCutoff as HandsInAfterCutoff
+from protos.lms.effect_values_pb2 import HandsInLate as HandsInLate
+from protos.lms.effect_values_pb2 import HeldAfterGrade as HeldAfterGrade
+from protos.lms.effect_values_pb2 import HeldAfterSolution as HeldAfterSolution
+from protos.lms.effect_values_pb2 import IdenticalWork as IdenticalWork
+from protos.lms.effect_values_pb2 import IgnoresHeldWork as IgnoresHeldWork
+from protos.lms.effect_values_pb2 import KeepsLaterDate as KeepsLaterDate
+from protos.lms.effect_values_pb2 import LeavesOutChanges as LeavesOutChanges
+from protos.lms.effect_values_pb2 import LeavesOutMarks as LeavesOutMarks
+from protos.lms.effect_values_pb2 import Person as Person
+from protos.lms.effect_values_pb2 import ReleasesFeedback as ReleasesFeedback
+from protos.lms.effect_values_pb2 import ReleasesGrade as ReleasesGrade
+from protos.lms.effect_values_pb2 import ReleasesResult as ReleasesResult
+from protos.lms.effect_values_pb2 import ReplacesAttempt as ReplacesAttempt
+from protos.lms.effect_values_pb2 import ReplacesExtension as ReplacesExtension
+from protos.lms.effect_values_pb2 import ReplacesGradedAttempt as ReplacesGradedAttempt
+from protos.lms.effect_values_pb2 import ReplacesSectionDue as ReplacesSectionDue
+from protos.lms.effect_values_pb2 import ReplacesSeparateWork as ReplacesSeparateWork
+from protos.lms.effect_values_pb2 import SavesComments as SavesComments
+from protos.lms.effect_values_pb2 import ShortensExtension as ShortensExtension
+from protos.lms.effect_values_pb2 import SpendsLastAttempt as SpendsLastAttempt
+from protos.lms.effect_values_pb2 import TextForClass as TextForClass
+from protos.lms.effect_values_pb2 import UsedAttempts as UsedAttempts
 from protos.lms.effects_pb2 import Effect as Effect
 from protos.lms.effects_pb2 import NewUndo as NewUndo
 from protos.lms.effects_pb2 import Preview as Preview
@@ -2334,6 +2363,7 @@ class PostResponse(_message.Message):
     RATING_GRADES_FIELD_NUMBER: _builtins.int
     EFFECTS_FIELD_NUMBER: _builtins.int
     ITEMS_FIELD_NUMBER: _builtins.int
+    TEAMMATES_FIELD_NUMBER: _builtins.int
     TERM_EFFECTS_FIELD_NUMBER: _builtins.int
     MISSING_FILES_FIELD_NUMBER: _builtins.int
     SKIPPED_FILES_FIELD_NUMBER: _builtins.int
@@ -2397,6 +2427,10 @@ class PostResponse(_message.Message):
     @_builtins.property
     def items(self) -> _containers.RepeatedCompositeFieldContainer[Global___Item]:
         """For teams: the teams that were set. For a team's grade: the grades of all members. For a granted request: the extension."""
+
+    @_builtins.property
+    def teammates(self) -> _containers.RepeatedCompositeFieldContainer[_effect_values_pb2.Person]:
+        """For an extension, a granted request and another attempt: the other members of the team who have got it too."""
 
     @_builtins.property
     def term_effects(self) -> _course_pb2.TermEffects:
@@ -2474,6 +2508,7 @@ class PostResponse(_message.Message):
         rating_grades: _teams_pb2.RatingGrades | None = ...,
         effects: _assignments_pb2.AssignmentEffects | None = ...,
         items: _abc.Iterable[Global___Item] | None = ...,
+        teammates: _abc.Iterable[_effect_values_pb2.Person] | None = ...,
         term_effects: _course_pb2.TermEffects | None = ...,
         missing_files: _abc.Iterable[_builtins.str] | None = ...,
         skipped_files: _abc.Iterable[_builtins.str] | None = ...,
@@ -2491,7 +2526,7 @@ class PostResponse(_message.Message):
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["course_details", b"course_details", "effects", b"effects", "hidden_grades", b"hidden_grades", "item", b"item", "piece", b"piece", "preview", b"preview", "publication", b"publication", "rating_grades", b"rating_grades", "report", b"report", "resume", b"resume", "score_changes", b"score_changes", "term_effects", b"term_effects", "test_run", b"test_run", "unread", b"unread"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["added", b"added", "changed", b"changed", "changes", b"changes", "conflicts", b"conflicts", "course_details", b"course_details", "drafts_digest", b"drafts_digest", "effects", b"effects", "findings", b"findings", "hidden_grades", b"hidden_grades", "index", b"index", "item", b"item", "items", b"items", "link_codes", b"link_codes", "missing_files", b"missing_files", "piece", b"piece", "preview", b"preview", "publication", b"publication", "rating_grades", b"rating_grades", "read", b"read", "released", b"released", "report", b"report", "resume", b"resume", "score_changes", b"score_changes", "skipped_count", b"skipped_count", "skipped_files", b"skipped_files", "term", b"term", "term_effects", b"term_effects", "test_run", b"test_run", "unchanged", b"unchanged", "undo", b"undo", "unread", b"unread"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["added", b"added", "changed", b"changed", "changes", b"changes", "conflicts", b"conflicts", "course_details", b"course_details", "drafts_digest", b"drafts_digest", "effects", b"effects", "findings", b"findings", "hidden_grades", b"hidden_grades", "index", b"index", "item", b"item", "items", b"items", "link_codes", b"link_codes", "missing_files", b"missing_files", "piece", b"piece", "preview", b"preview", "publication", b"publication", "rating_grades", b"rating_grades", "read", b"read", "released", b"released", "report", b"report", "resume", b"resume", "score_changes", b"score_changes", "skipped_count", b"skipped_count", "skipped_files", b"skipped_files", "teammates", b"teammates", "term", b"term", "term_effects", b"term_effects", "test_run", b"test_run", "unchanged", b"unchanged", "undo", b"undo", "unread", b"unread"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -61,6 +61,10 @@ try:
 except AttributeError:
   protos_dot_lms_dot_drafts__pb2 = protos_dot_lms__pb2.protos.lms.drafts_pb2
 try:
+  protos_dot_lms_dot_effect__values__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_effect__values__pb2
+except AttributeError:
+  protos_dot_lms_dot_effect__values__pb2 = protos_dot_lms__pb2.protos.lms.effect_values_pb2
+try:
   protos_dot_lms_dot_effects__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_effects__pb2
 except AttributeError:
   protos_dot_lms_dot_effects__pb2 = protos_dot_lms__pb2.protos.lms.effects_pb2

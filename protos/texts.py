@@ -10,9 +10,7 @@ from protos import effects, phrases
 from protos.shared import fixed_unicode
 
 TEXTS: Mapping[str, str] = {
-    **effects.LISTED,
-    **effects.DESCRIBED,
-    **effects.RESTORED,
+    **{reason: kind.sentence for reason, kind in effects.KINDS.items()},
     **effects.FINAL,
     # Alarms of a node
     "DISK_STALLED": "the disk does not answer: nothing is acknowledged here",

@@ -44,9 +44,9 @@ from bot.client.types import (
     ListSlice,
     Receipt,
     Window,
+    effect_from,
     from_message,
     message_with,
-    text_from,
     to_message,
     translation,
 )
@@ -55,7 +55,8 @@ from bot.core.context import FIRST_SENT, MADE_AT, PAST_TERM, SECTIONS, SHARED_RE
 from bot.core.errors import LmsError
 from bot.core.i18n import N_, _
 from bot.core.messages import Role
-from bot.core.previews.effects import CONSENT, Consent, Effect, EffectsChanged, Preview, report
+from bot.core.previews.effect_values import Person
+from bot.core.previews.effects import CONSENT, Consent, EffectsChanged, Preview, report
 from bot.core.previews.findings import SENT_WITH
 from bot.core.previews.rehearsal import REHEARSING, EndOfRehearsal
 from bot.core.previews.score_changes import ScoreChanges, collect
@@ -802,6 +803,7 @@ def receipt[T](response: lms_pb2.PostResponse, item: T) -> Receipt[T]:
         unread=translation(FIELD_ERRORS.get(why.reason, ""), why.english, why.metadata) if is_fault else "",
         test_run=from_message(TestRun, response.test_run) if response.HasField("test_run") else None,
         changed=response.changed,
+        teammates=tuple(from_message(Person, teammate) for teammate in response.teammates),
         report=next(iter(_reports_in(response)), WriteReport()),
     )
 
@@ -871,10 +873,7 @@ def _add_time_of_press(request: lms_pb2.PostRequest) -> None:
 
 def _preview_in(response: lms_pb2.PostResponse) -> Preview:
     preview = response.preview
-    effects = tuple(
-        Effect(each.text.reason, dict(each.text.metadata), text_from(each.text), each.digest, each.listed)
-        for each in preview.effects
-    )
+    effects = tuple(effect_from(message) for message in preview.effects)
     return Preview(
         effects,
         frozenset({*(each.digest for each in effects), *preview.further_digests}),

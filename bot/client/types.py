@@ -18,12 +18,16 @@ from google.protobuf.timestamp_pb2 import Timestamp
 from bot.client import derived, values
 from bot.client.values import File, TestRun
 from bot.core.i18n import AnyText, LazyText, StoredName
+from bot.core.previews import effect_values
+from bot.core.previews.effects import Effect
 from bot.core.previews.score_changes import ScoreChanges
 from bot.core.previews.write_reports import WriteReport
 from bot.core.references import reference
 from bot.core.richtext import changes_direction
 from documents.language.words import words_of
 from protos import lms_pb2
+from protos.effects import KINDS
+from protos.effects.kind import EffectKind
 from protos.texts import TEXTS, WORDS
 
 VALUES: Mapping[str, Any] = vars(values) | vars(derived) | {"ScoreChanges": ScoreChanges}
@@ -78,6 +82,8 @@ class Receipt[T]:
     """For a submission to an assignment with tests."""
     changed: int = 0
     """For a write that concerns many rows, such as grades: how many have changed."""
+    teammates: tuple[effect_values.Person, ...] = ()
+    """For an extension or another attempt: the other members of the team who have got it too."""
     report: WriteReport = WriteReport()  # noqa: RUF009 -- it is frozen
 
 
@@ -146,6 +152,16 @@ def translation(message: str, english: str, metadata: Mapping[str, str], suffix:
 def text_from(message: lms_pb2.Text) -> LazyText:
     text = translation(TEXTS.get(message.reason, ""), message.english, message.metadata)
     return text if isinstance(text, LazyText) else LazyText("{text}", text=text)
+
+
+def effect_from(message: lms_pb2.Effect) -> Effect:
+    """An effect of a later release has only its English sentence."""
+    value = None
+    if field := message.WhichOneof("value"):
+        content = getattr(message, field)
+        value = from_message(getattr(effect_values, content.DESCRIPTOR.name), content)
+    kind = KINDS.get(message.text.reason) or EffectKind(message.text.english)
+    return Effect(kind, value, text_from(message.text), message.digest, message.listed)
 
 
 def _metadata_value(name: str, value: str) -> object:

@@ -29,6 +29,7 @@ from bot.core.phrases import capitalize, names_together
 from bot.core.registry import Registry
 from bot.tools.settings_page import SETTINGS_PAGE, settings_page
 from bot.understanding.intents import intents
+from protos.effects import KINDS
 from protos.errors import ERRORS, FIELD_ERRORS
 from protos.texts import TEXTS, WORDS
 
@@ -133,7 +134,9 @@ def extract_texts(template: Path) -> None:
     errors = (message for _code, message in ERRORS.values())
     words = chain.from_iterable(words.values() for words in WORDS.values())
     meanings = (text for intent in intents().values() for text in (intent.label, intent.reply))
-    for message in chain(meanings, errors, FIELD_ERRORS.values(), TEXTS.values(), words, page_texts()):
+    headings = (kind.quoted_below for kind in KINDS.values())
+    of_nodes = chain(errors, FIELD_ERRORS.values(), TEXTS.values(), words, headings)
+    for message in chain(meanings, of_nodes, page_texts()):
         if message:
             texts.add(message)
     with template.open("wb") as opened:

@@ -4,9 +4,9 @@ A feature declares its effects with `@effects_of`, beside the command or in the 
 """
 
 import hashlib
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from datetime import datetime
-from typing import Any
+from typing import Any, Self
 
 from google.protobuf.message import Message
 
@@ -16,10 +16,14 @@ from lms_cluster.classroom.names import shown_names
 from lms_cluster.classroom.operations import COMMANDS, register
 from lms_cluster.errors import LmsError, shortened, translatable
 from protos import lms_pb2 as lms
-from protos.effects import LISTED, TEXTS_FOR_CLASS, digest_of
+from protos.effects import KINDS, LISTED, digest_of
 from protos.limits import EFFECTS_DESCRIBED_MAX
+from protos.shared import fixed_unicode
 
 TEXT_BYTES_MAX = 300
+_EFFECT: Any = lms.Effect.DESCRIPTOR
+_VALUE_FIELDS = {fixed_unicode.upper(field.name): field for field in _EFFECT.oneofs_by_name["value"].fields}
+"""The fields of lms.Effect that have typed values, by the reason of their effect."""
 
 
 class Effect:
@@ -32,13 +36,20 @@ class Effect:
         A digest can be guessed, so the author of the write must be allowed to read all of this."""
         self.reason = reason
         self.values: dict[str, Any] = values
+        self.all_values: dict[str, Any] = values
         encoded = _encoded([reason, details, sorted(values.items())])
         self.digest = int.from_bytes(hashlib.sha256(encoded.encode()).digest()[:8])
+
+    def with_values(self, **values: int | Sequence[str]) -> Self:
+        """Adds values that the typed message has and the sentence lacks. They do not count for the digest, so
+        they must follow from the values and details that do."""
+        self.all_values = self.values | values
+        return self
 
     @property
     def usernames(self) -> Sequence[str]:
         one = self.values.get("student") or self.values.get("author")
-        return [one] if one else list(self.values.get("students", ()))
+        return [one] if one else list(self.all_values.get("students", ()))
 
 
 FindEffects = Callable[[Any, ApplyContext], Iterable[Effect]]
@@ -103,20 +114,49 @@ def preview_message(effects: Sequence[Effect]) -> lms.Preview:
     digests = [each.digest for each in effects]
     described = effects[:EFFECTS_DESCRIBED_MAX]
     preview = lms.Preview(digest=digest_of(digests), further_digests=digests[EFFECTS_DESCRIBED_MAX:])
-    for effect, text in zip(described, sentences_of(described), strict=True):
-        preview.effects.add(text=text, digest=effect.digest, listed=effect.reason in LISTED)
+    names = _names_in(described)
+    for effect in described:
+        text, value = _sentence(effect, names), _typed_value(effect, names)
+        preview.effects.add(text=text, digest=effect.digest, listed=effect.reason in LISTED, **value)
     return preview
 
 
 def sentences_of(effects: Sequence[Effect]) -> list[lms.Text]:
-    names = shown_names(username for each in effects for username in each.usernames) if effects else {}
-    sentences = []
-    for effect in effects:
-        values = dict(effect.values)
-        for key, value in values.items():
-            if key in {"student", "students", "author"}:
-                values[key] = name_list(names.get(each, each) for each in effect.usernames)
-            elif isinstance(value, str) and effect.reason not in TEXTS_FOR_CLASS:
-                values[key] = shortened(value, TEXT_BYTES_MAX)
-        sentences.append(translatable(effect.reason, **values))
-    return sentences
+    names = _names_in(effects)
+    return [_sentence(effect, names) for effect in effects]
+
+
+def _names_in(effects: Sequence[Effect]) -> Mapping[str, str]:
+    """Returns the names of the people in these effects, by username."""
+    usernames = [username for effect in effects for username in effect.usernames]
+    return shown_names(usernames) if usernames else {}
+
+
+def _sentence(effect: Effect, names: Mapping[str, str]) -> lms.Text:
+    values = dict(effect.values)
+    for key, value in values.items():
+        if key in {"student", "students", "author"}:
+            values[key] = name_list(names.get(username, username) for username in effect.usernames)
+        elif isinstance(value, str) and not KINDS[effect.reason].quoted_below:
+            values[key] = shortened(value, TEXT_BYTES_MAX)
+    return translatable(effect.reason, **values)
+
+
+def _typed_value(effect: Effect, names: Mapping[str, str]) -> dict[str, Any]:
+    """Returns the effect's field of lms.Effect with its content, or nothing if it has no such field."""
+    field = _VALUE_FIELDS.get(effect.reason)
+    if field is None:
+        return {}
+    content = {}
+    for name in field.message_type.fields_by_name:
+        value = effect.all_values[name]
+        if name == "student":
+            value = _person(value, names)
+        elif name == "students":
+            value = [_person(username, names) for username in value]
+        content[name] = value
+    return {field.name: content}
+
+
+def _person(username: str, names: Mapping[str, str]) -> lms.Person:
+    return lms.Person(username=username, name=names.get(username, username))

@@ -1,12 +1,13 @@
 """The names of people: how they are shown, and who is named in a text."""
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from contextvars import ContextVar
 
 from peewee import fn
 
 from lms_cluster.classroom.permissions import Principal
 from lms_cluster.classroom.rules_versions import DISTINCT_NAMES_VERSION
+from protos import lms_pb2 as lms
 from protos.shared.context_values import ContextValue
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect, CompiledStatement
 from storage.state.models.people import User
@@ -48,3 +49,8 @@ def shown_names(usernames: Iterable[str]) -> Mapping[str, str]:
         username: f"{name} ({username})" if distinct and has_namesake else name
         for username, name, has_namesake in _names.tuples(sorted(set(usernames)))
     }
+
+
+def named_people(usernames: Sequence[str]) -> list[lms.Person]:
+    names = shown_names(usernames) if usernames else {}
+    return [lms.Person(username=username, name=names[username]) for username in usernames]

@@ -5,22 +5,31 @@ Each module of this package has the sentences of one domain, in tables with the 
 
 from collections.abc import Iterable, Mapping
 
+from protos.effects.kind import EffectKind
 from protos.shared.discovery import merged_table
 
 SHOWS_SOLUTION = "SHOWS_SOLUTION"
 FAQ_QUESTION, FAQ_ANSWER, POST_FOR_CLASS = "FAQ_QUESTION", "FAQ_ANSWER", "POST_FOR_CLASS"
-TEXTS_FOR_CLASS = frozenset({FAQ_QUESTION, FAQ_ANSWER, POST_FOR_CLASS})
-"""Each of these effects has the whole `text` that the class would read."""
 
-LISTED: Mapping[str, str] = merged_table(__name__, "LISTED")
+
+def _kinds(table: str) -> Mapping[str, EffectKind]:
+    kinds = {}
+    for reason, declared in merged_table(__name__, table).items():
+        kinds[reason] = EffectKind(declared) if isinstance(declared, str) else declared
+    return kinds
+
+
+LISTED = _kinds("LISTED")
 """A card lists these effects."""
 
-DESCRIBED: Mapping[str, str] = merged_table(__name__, "DESCRIBED")
+DESCRIBED = _kinds("DESCRIBED")
 """The card of the write describes these effects in its own words. The sentence says what is different if a
 card has to be shown again."""
 
-RESTORED: Mapping[str, str] = merged_table(__name__, "RESTORED")
+RESTORED = _kinds("RESTORED")
 """What an undo restores."""
+
+KINDS: Mapping[str, EffectKind] = {**LISTED, **DESCRIBED, **RESTORED}
 
 VALUES: Mapping[str, str] = merged_table(__name__, "VALUES")
 """Completes "Somebody has changed …", for each kind of value that an undo restores."""

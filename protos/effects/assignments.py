@@ -1,5 +1,7 @@
 """The effects of changing assignments and due dates."""
 
+from protos.effects.kind import EffectKind
+
 LISTED = {
     "HAS_SEEN_PEER_WORK": "{student} or a teammate has already seen other students' work in the peer review.",
     "CHANGES_UNIT": (
@@ -13,9 +15,10 @@ LISTED = {
 }
 DESCRIBED = {
     "EXTENDS_FOR": "Students who get the new date: {count}.",
+    "KEEPS_LATER_DATE": "{student} keeps a later date: {when}",
     "USED_ATTEMPTS": "Attempts of {student} so far: {count}.",
-    "CLASS_DUE": "{assignment} is due {when} for the class.",
-    "CHANGED_ASSIGNMENT": "{assignment} was changed by {author}.",
+    "CLASS_DUE": EffectKind("{assignment} is due {when} for the class.", is_starting_point=True),
+    "CHANGED_ASSIGNMENT": EffectKind("{assignment} was changed by {author}.", is_stored_value=True),
     "MAKES_LATE": "The work of {student} becomes late.",
     "HAS_WORK": "Students have handed in work for {assignment}.",
 }

@@ -1,5 +1,7 @@
 """The effects of changing and running tests."""
 
+from protos.effects.kind import EffectKind
+
 DESCRIBED = {
-    "CURRENT_TESTS": "{assignment} has the tests {file}, set by {author}.",
+    "CURRENT_TESTS": EffectKind("{assignment} has the tests {file}, set by {author}.", is_stored_value=True),
 }

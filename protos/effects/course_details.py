@@ -1,8 +1,10 @@
 """The effects of a new title or time zone."""
 
+from protos.effects.kind import EffectKind
+
 DESCRIBED = {
-    "REPLACES_COURSE_TITLE": "The course's title is “{text}”.",
-    "REPLACES_TIME_ZONE": "The course's time zone is {text}.",
+    "REPLACES_COURSE_TITLE": EffectKind("The course's title is “{text}”.", is_stored_value=True),
+    "REPLACES_TIME_ZONE": EffectKind("The course's time zone is {text}.", is_stored_value=True),
 }
 RESTORED = {
     "RESTORES_COURSE_TITLE": "The course's title is “{text}” again.",

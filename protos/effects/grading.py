@@ -1,5 +1,7 @@
 """The effects of grading and of releasing grades."""
 
+from protos.effects.kind import EffectKind
+
 LISTED = {
     "RELEASES_PASS": "{student} has passed.",
     "RELEASES_FAIL": "{student} has not passed.",
@@ -33,13 +35,19 @@ LISTED = {
     "HIDES_OWN_NEW_SCORES": (
         "The quiz is still open. New scores of the same students stay hidden too, until you release them."
     ),
-    "REPRICES_DRAFT": "{student}: {before} → {points} / {points_max}.",
-    "REPRICES_RELEASED": "{student}: {before} → {points} / {points_max}, once you release it again.",
+    "REPRICES_DRAFT": EffectKind("{student}: {before} → {points} / {points_max}.", hides_names=True),
+    "REPRICES_RELEASED": EffectKind(
+        "{student}: {before} → {points} / {points_max}, once you release it again.", hides_names=True
+    ),
     "REWORDS_GRADES": (
         "Grades that get a new draft with the same points: {count}. Of these, released until now: {released}."
     ),
-    "MOVES_ADJUSTED_GRADES": "These grades also have an adjustment, so please check them: {students}.",
-    "STOPS_FOLLOWING_TESTS": "These grades will no longer change when the tests run again: {students}.",
+    "MOVES_ADJUSTED_GRADES": EffectKind(
+        "These grades also have an adjustment, so please check them: {students}.", hides_names=True
+    ),
+    "STOPS_FOLLOWING_TESTS": EffectKind(
+        "These grades will no longer change when the tests run again: {students}.", hides_names=True
+    ),
     "SKIPS_TEXT_COMMENTS": (
         "Work that was graded before the upgrade has this comment only as text ({count}). "
         "Those grades do not change."
@@ -48,10 +56,12 @@ LISTED = {
     "CLOSES_UNANSWERED": "{student} has added to the request: “{text}”",
 }
 DESCRIBED = {
-    "CHANGES_SCORE": "The score of {student} for {assignment} becomes {points} / {points_max}.",
+    "CHANGES_SCORE": EffectKind(
+        "The score of {student} for {assignment} becomes {points} / {points_max}.", is_score_change=True
+    ),
     "RELEASES_FEEDBACK": "The feedback for {student} is “{text}”.",
     "HIDES_GRADES": "Students whose grades are hidden: {count}.",
-    "ENDS_ZERO": "The zero of {student} for {assignment} ends.",
+    "ENDS_ZERO": EffectKind("The zero of {student} for {assignment} ends.", is_score_change=True),
     "GRADES_ATTEMPT": "The grade is for attempt {attempt} of {student}.",
     "GRADES_OUT_OF": "{assignment} is worth {points_max} points.",
     "SAVES_COMMENTS": "The chosen comments give {points} / {points_max}.",

@@ -1,9 +1,12 @@
 """The effects of publishing and changing materials."""
 
+from protos.effects.kind import EffectKind
+
 LISTED = {
-    "SHOWS_SOLUTION": (
+    "SHOWS_SOLUTION": EffectKind(
         "“{text}” may be the solution of “{title}”. These students would get it while they can still hand "
-        "in for points ({count}): {students}"
+        "in for points ({count}): {students}",
+        is_secret=True,
     ),
     "REPLACES_MATERIAL": "This replaces the file {file} of {material}.",
 }

@@ -23,11 +23,12 @@ _sym_db = _symbol_database.Default()
 
 
 from google.protobuf import timestamp_pb2 as google_dot_protobuf_dot_timestamp__pb2
+from protos.lms import effect_values_pb2 as protos_dot_lms_dot_effect__values__pb2
 from protos.lms import options_pb2 as protos_dot_lms_dot_options__pb2
 from protos.lms import texts_pb2 as protos_dot_lms_dot_texts__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x18protos/lms/effects.proto\x12\x06lms.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x18protos/lms/options.proto\x1a\x16protos/lms/texts.proto\"\x83\x01\n\x07Preview\x12\x0e\n\x06\x64igest\x18\x01 \x01(\x06\x12\x1f\n\x07\x65\x66\x66\x65\x63ts\x18\x02 \x03(\x0b\x32\x0e.lms.v1.Effect\x12\x17\n\x0f\x66urther_digests\x18\x03 \x03(\x06\x12.\n\npressed_at\x18\x04 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\"D\n\x06\x45\x66\x66\x65\x63t\x12\x1a\n\x04text\x18\x01 \x01(\x0b\x32\x0c.lms.v1.Text\x12\x0e\n\x06\x64igest\x18\x02 \x01(\x06\x12\x0e\n\x06listed\x18\x03 \x01(\x08\"m\n\x0cScoreChanges\x12$\n\x07\x63hanges\x18\x01 \x03(\x0b\x32\x13.lms.v1.ScoreChange\x12\x10\n\x08released\x18\x02 \x01(\r\x12\x0e\n\x06\x64rafts\x18\x03 \x01(\r\x12\x15\n\x0c\x65\x61rlier_work\x18\xd8\x04 \x01(\r\"\xd9\x01\n\x0bScoreChange\x12\x0f\n\x07student\x18\x01 \x01(\t\x12\x14\n\x0cstudent_name\x18\x02 \x01(\t\x12\x15\n\rassignment_id\x18\x03 \x01(\t\x12\x18\n\x10\x61ssignment_title\x18\x04 \x01(\t\x12\x10\n\x08released\x18\x05 \x01(\x08\x12\x14\n\x0cscore_before\x18\x06 \x01(\r\x12\x16\n\x0emaximum_before\x18\x07 \x01(\r\x12\r\n\x05score\x18\x08 \x01(\r\x12\x0f\n\x07maximum\x18\t \x01(\r\x12\x12\n\tends_zero\x18\xd8\x04 \x01(\x08\"\xaa\x01\n\x0bWriteReport\x12\x0f\n\x07undo_id\x18\x01 \x01(\t\x12\x10\n\x08\x63\x61n_undo\x18\x02 \x01(\x08\x12\x1e\n\x08restores\x18\x03 \x03(\x0b\x32\x0c.lms.v1.Text\x12\x16\n\x0erestores_count\x18\x04 \x01(\r\x12\x1b\n\x05\x66inal\x18\x05 \x01(\x0b\x32\x0c.lms.v1.Text\x12\x10\n\x08notifies\x18\x06 \x01(\x08\x12\x11\n\tunchanged\x18\x07 \x01(\x08\".\n\x07NewUndo\x12#\n\x08undo_ids\x18\x01 \x03(\tB\x11\x92\xb5\x18\x02\x31\x36\x9a\xb5\x18\x03\x31\x30\x30\xd0\xb5\x18\x01\x62\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x18protos/lms/effects.proto\x12\x06lms.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1eprotos/lms/effect_values.proto\x1a\x18protos/lms/options.proto\x1a\x16protos/lms/texts.proto\"\x83\x01\n\x07Preview\x12\x0e\n\x06\x64igest\x18\x01 \x01(\x06\x12\x1f\n\x07\x65\x66\x66\x65\x63ts\x18\x02 \x03(\x0b\x32\x0e.lms.v1.Effect\x12\x17\n\x0f\x66urther_digests\x18\x03 \x03(\x06\x12.\n\npressed_at\x18\x04 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\"\xb2\r\n\x06\x45\x66\x66\x65\x63t\x12\x1a\n\x04text\x18\x01 \x01(\x0b\x32\x0c.lms.v1.Text\x12\x0e\n\x06\x64igest\x18\x02 \x01(\x06\x12\x0e\n\x06listed\x18\x03 \x01(\x08\x12#\n\x08\x66or_team\x18\n \x01(\x0b\x32\x0f.lms.v1.ForTeamH\x00\x12,\n\rhands_in_late\x18\x0b \x01(\x0b\x32\x13.lms.v1.HandsInLateH\x00\x12;\n\x15hands_in_after_cutoff\x18\x0c \x01(\x0b\x32\x1a.lms.v1.HandsInAfterCutoffH\x00\x12\x38\n\x13held_after_solution\x18\r \x01(\x0b\x32\x19.lms.v1.HeldAfterSolutionH\x00\x12\x32\n\x10held_after_grade\x18\x0e \x01(\x0b\x32\x16.lms.v1.HeldAfterGradeH\x00\x12\x38\n\x13spends_last_attempt\x18\x0f \x01(\x0b\x32\x19.lms.v1.SpendsLastAttemptH\x00\x12\x33\n\x10replaces_attempt\x18\x10 \x01(\x0b\x32\x17.lms.v1.ReplacesAttemptH\x00\x12@\n\x17replaces_graded_attempt\x18\x11 \x01(\x0b\x32\x1d.lms.v1.ReplacesGradedAttemptH\x00\x12>\n\x16replaces_separate_work\x18\x12 \x01(\x0b\x32\x1c.lms.v1.ReplacesSeparateWorkH\x00\x12)\n\x0b\x65xtends_for\x18\x13 \x01(\x0b\x32\x12.lms.v1.ExtendsForH\x00\x12\x32\n\x10keeps_later_date\x18\x14 \x01(\x0b\x32\x16.lms.v1.KeepsLaterDateH\x00\x12\x37\n\x12replaces_extension\x18\x15 \x01(\x0b\x32\x19.lms.v1.ReplacesExtensionH\x00\x12\x37\n\x12shortens_extension\x18\x16 \x01(\x0b\x32\x19.lms.v1.ShortensExtensionH\x00\x12:\n\x14replaces_section_due\x18\x17 \x01(\x0b\x32\x1a.lms.v1.ReplacesSectionDueH\x00\x12%\n\tclass_due\x18\x18 \x01(\x0b\x32\x10.lms.v1.ClassDueH\x00\x12-\n\rused_attempts\x18\x19 \x01(\x0b\x32\x14.lms.v1.UsedAttemptsH\x00\x12/\n\x0ereleases_grade\x18\x1a \x01(\x0b\x32\x15.lms.v1.ReleasesGradeH\x00\x12/\n\rreleases_pass\x18\x1b \x01(\x0b\x32\x16.lms.v1.ReleasesResultH\x00\x12/\n\rreleases_fail\x18\x1c \x01(\x0b\x32\x16.lms.v1.ReleasesResultH\x00\x12\x31\n\x0freleases_excuse\x18\x1d \x01(\x0b\x32\x16.lms.v1.ReleasesResultH\x00\x12\x35\n\x11releases_feedback\x18\x1e \x01(\x0b\x32\x18.lms.v1.ReleasesFeedbackH\x00\x12)\n\x0bgives_zeros\x18\x1f \x01(\x0b\x32\x12.lms.v1.GivesZerosH\x00\x12.\n\x10gives_many_zeros\x18  \x01(\x0b\x32\x12.lms.v1.GivesZerosH\x00\x12\x34\n\x11ignores_held_work\x18! \x01(\x0b\x32\x17.lms.v1.IgnoresHeldWorkH\x00\x12/\n\x0eidentical_work\x18\" \x01(\x0b\x32\x15.lms.v1.IdenticalWorkH\x00\x12\x36\n\x12leaves_out_changes\x18# \x01(\x0b\x32\x18.lms.v1.LeavesOutChangesH\x00\x12\x32\n\x10leaves_out_marks\x18$ \x01(\x0b\x32\x16.lms.v1.LeavesOutMarksH\x00\x12/\n\x0esaves_comments\x18% \x01(\x0b\x32\x15.lms.v1.SavesCommentsH\x00\x12+\n\x0c\x63hanges_unit\x18& \x01(\x0b\x32\x13.lms.v1.ChangesUnitH\x00\x12,\n\x0c\x66\x61q_question\x18\' \x01(\x0b\x32\x14.lms.v1.TextForClassH\x00\x12*\n\nfaq_answer\x18( \x01(\x0b\x32\x14.lms.v1.TextForClassH\x00\x12.\n\x0epost_for_class\x18) \x01(\x0b\x32\x14.lms.v1.TextForClassH\x00\x42\x07\n\x05value\"m\n\x0cScoreChanges\x12$\n\x07\x63hanges\x18\x01 \x03(\x0b\x32\x13.lms.v1.ScoreChange\x12\x10\n\x08released\x18\x02 \x01(\r\x12\x0e\n\x06\x64rafts\x18\x03 \x01(\r\x12\x15\n\x0c\x65\x61rlier_work\x18\xd8\x04 \x01(\r\"\xd9\x01\n\x0bScoreChange\x12\x0f\n\x07student\x18\x01 \x01(\t\x12\x14\n\x0cstudent_name\x18\x02 \x01(\t\x12\x15\n\rassignment_id\x18\x03 \x01(\t\x12\x18\n\x10\x61ssignment_title\x18\x04 \x01(\t\x12\x10\n\x08released\x18\x05 \x01(\x08\x12\x14\n\x0cscore_before\x18\x06 \x01(\r\x12\x16\n\x0emaximum_before\x18\x07 \x01(\r\x12\r\n\x05score\x18\x08 \x01(\r\x12\x0f\n\x07maximum\x18\t \x01(\r\x12\x12\n\tends_zero\x18\xd8\x04 \x01(\x08\"\xaa\x01\n\x0bWriteReport\x12\x0f\n\x07undo_id\x18\x01 \x01(\t\x12\x10\n\x08\x63\x61n_undo\x18\x02 \x01(\x08\x12\x1e\n\x08restores\x18\x03 \x03(\x0b\x32\x0c.lms.v1.Text\x12\x16\n\x0erestores_count\x18\x04 \x01(\r\x12\x1b\n\x05\x66inal\x18\x05 \x01(\x0b\x32\x0c.lms.v1.Text\x12\x10\n\x08notifies\x18\x06 \x01(\x08\x12\x11\n\tunchanged\x18\x07 \x01(\x08\".\n\x07NewUndo\x12#\n\x08undo_ids\x18\x01 \x03(\tB\x11\x92\xb5\x18\x02\x31\x36\x9a\xb5\x18\x03\x31\x30\x30\xd0\xb5\x18\x01\x62\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -36,16 +37,16 @@ if not _descriptor._USE_C_DESCRIPTORS:
   DESCRIPTOR._loaded_options = None
   _globals['_NEWUNDO'].fields_by_name['undo_ids']._loaded_options = None
   _globals['_NEWUNDO'].fields_by_name['undo_ids']._serialized_options = b'\222\265\030\00216\232\265\030\003100\320\265\030\001'
-  _globals['_PREVIEW']._serialized_start=120
-  _globals['_PREVIEW']._serialized_end=251
-  _globals['_EFFECT']._serialized_start=253
-  _globals['_EFFECT']._serialized_end=321
-  _globals['_SCORECHANGES']._serialized_start=323
-  _globals['_SCORECHANGES']._serialized_end=432
-  _globals['_SCORECHANGE']._serialized_start=435
-  _globals['_SCORECHANGE']._serialized_end=652
-  _globals['_WRITEREPORT']._serialized_start=655
-  _globals['_WRITEREPORT']._serialized_end=825
-  _globals['_NEWUNDO']._serialized_start=827
-  _globals['_NEWUNDO']._serialized_end=873
+  _globals['_PREVIEW']._serialized_start=152
+  _globals['_PREVIEW']._serialized_end=283
+  _globals['_EFFECT']._serialized_start=286
+  _globals['_EFFECT']._serialized_end=2000
+  _globals['_SCORECHANGES']._serialized_start=2002
+  _globals['_SCORECHANGES']._serialized_end=2111
+  _globals['_SCORECHANGE']._serialized_start=2114
+  _globals['_SCORECHANGE']._serialized_end=2331
+  _globals['_WRITEREPORT']._serialized_start=2334
+  _globals['_WRITEREPORT']._serialized_end=2504
+  _globals['_NEWUNDO']._serialized_start=2506
+  _globals['_NEWUNDO']._serialized_end=2552
 # @@protoc_insertion_point(module_scope)

@@ -8,6 +8,7 @@ from google.protobuf import descriptor as _descriptor
 from google.protobuf import message as _message
 from google.protobuf import timestamp_pb2 as _timestamp_pb2
 from google.protobuf.internal import containers as _containers
+from protos.lms import effect_values_pb2 as _effect_values_pb2
 from protos.lms import texts_pb2 as _texts_pb2
 import builtins as _builtins
 import sys
@@ -65,6 +66,38 @@ class Effect(_message.Message):
     TEXT_FIELD_NUMBER: _builtins.int
     DIGEST_FIELD_NUMBER: _builtins.int
     LISTED_FIELD_NUMBER: _builtins.int
+    FOR_TEAM_FIELD_NUMBER: _builtins.int
+    HANDS_IN_LATE_FIELD_NUMBER: _builtins.int
+    HANDS_IN_AFTER_CUTOFF_FIELD_NUMBER: _builtins.int
+    HELD_AFTER_SOLUTION_FIELD_NUMBER: _builtins.int
+    HELD_AFTER_GRADE_FIELD_NUMBER: _builtins.int
+    SPENDS_LAST_ATTEMPT_FIELD_NUMBER: _builtins.int
+    REPLACES_ATTEMPT_FIELD_NUMBER: _builtins.int
+    REPLACES_GRADED_ATTEMPT_FIELD_NUMBER: _builtins.int
+    REPLACES_SEPARATE_WORK_FIELD_NUMBER: _builtins.int
+    EXTENDS_FOR_FIELD_NUMBER: _builtins.int
+    KEEPS_LATER_DATE_FIELD_NUMBER: _builtins.int
+    REPLACES_EXTENSION_FIELD_NUMBER: _builtins.int
+    SHORTENS_EXTENSION_FIELD_NUMBER: _builtins.int
+    REPLACES_SECTION_DUE_FIELD_NUMBER: _builtins.int
+    CLASS_DUE_FIELD_NUMBER: _builtins.int
+    USED_ATTEMPTS_FIELD_NUMBER: _builtins.int
+    RELEASES_GRADE_FIELD_NUMBER: _builtins.int
+    RELEASES_PASS_FIELD_NUMBER: _builtins.int
+    RELEASES_FAIL_FIELD_NUMBER: _builtins.int
+    RELEASES_EXCUSE_FIELD_NUMBER: _builtins.int
+    RELEASES_FEEDBACK_FIELD_NUMBER: _builtins.int
+    GIVES_ZEROS_FIELD_NUMBER: _builtins.int
+    GIVES_MANY_ZEROS_FIELD_NUMBER: _builtins.int
+    IGNORES_HELD_WORK_FIELD_NUMBER: _builtins.int
+    IDENTICAL_WORK_FIELD_NUMBER: _builtins.int
+    LEAVES_OUT_CHANGES_FIELD_NUMBER: _builtins.int
+    LEAVES_OUT_MARKS_FIELD_NUMBER: _builtins.int
+    SAVES_COMMENTS_FIELD_NUMBER: _builtins.int
+    CHANGES_UNIT_FIELD_NUMBER: _builtins.int
+    FAQ_QUESTION_FIELD_NUMBER: _builtins.int
+    FAQ_ANSWER_FIELD_NUMBER: _builtins.int
+    POST_FOR_CLASS_FIELD_NUMBER: _builtins.int
     digest: _builtins.int
     listed: _builtins.bool
     """False if a description of the write and its items says this anyway."""
@@ -72,18 +105,116 @@ class Effect(_message.Message):
     def text(self) -> _texts_pb2.Text:
         """The reasons are in protos/effects/."""
 
+    @_builtins.property
+    def for_team(self) -> _effect_values_pb2.ForTeam: ...
+    @_builtins.property
+    def hands_in_late(self) -> _effect_values_pb2.HandsInLate: ...
+    @_builtins.property
+    def hands_in_after_cutoff(self) -> _effect_values_pb2.HandsInAfterCutoff: ...
+    @_builtins.property
+    def held_after_solution(self) -> _effect_values_pb2.HeldAfterSolution: ...
+    @_builtins.property
+    def held_after_grade(self) -> _effect_values_pb2.HeldAfterGrade: ...
+    @_builtins.property
+    def spends_last_attempt(self) -> _effect_values_pb2.SpendsLastAttempt: ...
+    @_builtins.property
+    def replaces_attempt(self) -> _effect_values_pb2.ReplacesAttempt: ...
+    @_builtins.property
+    def replaces_graded_attempt(self) -> _effect_values_pb2.ReplacesGradedAttempt: ...
+    @_builtins.property
+    def replaces_separate_work(self) -> _effect_values_pb2.ReplacesSeparateWork: ...
+    @_builtins.property
+    def extends_for(self) -> _effect_values_pb2.ExtendsFor: ...
+    @_builtins.property
+    def keeps_later_date(self) -> _effect_values_pb2.KeepsLaterDate: ...
+    @_builtins.property
+    def replaces_extension(self) -> _effect_values_pb2.ReplacesExtension: ...
+    @_builtins.property
+    def shortens_extension(self) -> _effect_values_pb2.ShortensExtension: ...
+    @_builtins.property
+    def replaces_section_due(self) -> _effect_values_pb2.ReplacesSectionDue: ...
+    @_builtins.property
+    def class_due(self) -> _effect_values_pb2.ClassDue: ...
+    @_builtins.property
+    def used_attempts(self) -> _effect_values_pb2.UsedAttempts: ...
+    @_builtins.property
+    def releases_grade(self) -> _effect_values_pb2.ReleasesGrade: ...
+    @_builtins.property
+    def releases_pass(self) -> _effect_values_pb2.ReleasesResult: ...
+    @_builtins.property
+    def releases_fail(self) -> _effect_values_pb2.ReleasesResult: ...
+    @_builtins.property
+    def releases_excuse(self) -> _effect_values_pb2.ReleasesResult: ...
+    @_builtins.property
+    def releases_feedback(self) -> _effect_values_pb2.ReleasesFeedback: ...
+    @_builtins.property
+    def gives_zeros(self) -> _effect_values_pb2.GivesZeros: ...
+    @_builtins.property
+    def gives_many_zeros(self) -> _effect_values_pb2.GivesZeros: ...
+    @_builtins.property
+    def ignores_held_work(self) -> _effect_values_pb2.IgnoresHeldWork: ...
+    @_builtins.property
+    def identical_work(self) -> _effect_values_pb2.IdenticalWork: ...
+    @_builtins.property
+    def leaves_out_changes(self) -> _effect_values_pb2.LeavesOutChanges: ...
+    @_builtins.property
+    def leaves_out_marks(self) -> _effect_values_pb2.LeavesOutMarks: ...
+    @_builtins.property
+    def saves_comments(self) -> _effect_values_pb2.SavesComments: ...
+    @_builtins.property
+    def changes_unit(self) -> _effect_values_pb2.ChangesUnit: ...
+    @_builtins.property
+    def faq_question(self) -> _effect_values_pb2.TextForClass: ...
+    @_builtins.property
+    def faq_answer(self) -> _effect_values_pb2.TextForClass: ...
+    @_builtins.property
+    def post_for_class(self) -> _effect_values_pb2.TextForClass: ...
     def __init__(
         self,
         *,
         text: _texts_pb2.Text | None = ...,
         digest: _builtins.int = ...,
         listed: _builtins.bool = ...,
+        for_team: _effect_values_pb2.ForTeam | None = ...,
+        hands_in_late: _effect_values_pb2.HandsInLate | None = ...,
+        hands_in_after_cutoff: _effect_values_pb2.HandsInAfterCutoff | None = ...,
+        held_after_solution: _effect_values_pb2.HeldAfterSolution | None = ...,
+        held_after_grade: _effect_values_pb2.HeldAfterGrade | None = ...,
+        spends_last_attempt: _effect_values_pb2.SpendsLastAttempt | None = ...,
+        replaces_attempt: _effect_values_pb2.ReplacesAttempt | None = ...,
+        replaces_graded_attempt: _effect_values_pb2.ReplacesGradedAttempt | None = ...,
+        replaces_separate_work: _effect_values_pb2.ReplacesSeparateWork | None = ...,
+        extends_for: _effect_values_pb2.ExtendsFor | None = ...,
+        keeps_later_date: _effect_values_pb2.KeepsLaterDate | None = ...,
+        replaces_extension: _effect_values_pb2.ReplacesExtension | None = ...,
+        shortens_extension: _effect_values_pb2.ShortensExtension | None = ...,
+        replaces_section_due: _effect_values_pb2.ReplacesSectionDue | None = ...,
+        class_due: _effect_values_pb2.ClassDue | None = ...,
+        used_attempts: _effect_values_pb2.UsedAttempts | None = ...,
+        releases_grade: _effect_values_pb2.ReleasesGrade | None = ...,
+        releases_pass: _effect_values_pb2.ReleasesResult | None = ...,
+        releases_fail: _effect_values_pb2.ReleasesResult | None = ...,
+        releases_excuse: _effect_values_pb2.ReleasesResult | None = ...,
+        releases_feedback: _effect_values_pb2.ReleasesFeedback | None = ...,
+        gives_zeros: _effect_values_pb2.GivesZeros | None = ...,
+        gives_many_zeros: _effect_values_pb2.GivesZeros | None = ...,
+        ignores_held_work: _effect_values_pb2.IgnoresHeldWork | None = ...,
+        identical_work: _effect_values_pb2.IdenticalWork | None = ...,
+        leaves_out_changes: _effect_values_pb2.LeavesOutChanges | None = ...,
+        leaves_out_marks: _effect_values_pb2.LeavesOutMarks | None = ...,
+        saves_comments: _effect_values_pb2.SavesComments | None = ...,
+        changes_unit: _effect_values_pb2.ChangesUnit | None = ...,
+        faq_question: _effect_values_pb2.TextForClass | None = ...,
+        faq_answer: _effect_values_pb2.TextForClass | None = ...,
+        post_for_class: _effect_values_pb2.TextForClass | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["text", b"text"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["changes_unit", b"changes_unit", "class_due", b"class_due", "extends_for", b"extends_for", "faq_answer", b"faq_answer", "faq_question", b"faq_question", "for_team", b"for_team", "gives_many_zeros", b"gives_many_zeros", "gives_zeros", b"gives_zeros", "hands_in_after_cutoff", b"hands_in_after_cutoff", "hands_in_late", b"hands_in_late", "held_after_grade", b"held_after_grade", "held_after_solution", b"held_after_solution", "identical_work", b"identical_work", "ignores_held_work", b"ignores_held_work", "keeps_later_date", b"keeps_later_date", "leaves_out_changes", b"leaves_out_changes", "leaves_out_marks", b"leaves_out_marks", "post_for_class", b"post_for_class", "releases_excuse", b"releases_excuse", "releases_fail", b"releases_fail", "releases_feedback", b"releases_feedback", "releases_grade", b"releases_grade", "releases_pass", b"releases_pass", "replaces_attempt", b"replaces_attempt", "replaces_extension", b"replaces_extension", "replaces_graded_attempt", b"replaces_graded_attempt", "replaces_section_due", b"replaces_section_due", "replaces_separate_work", b"replaces_separate_work", "saves_comments", b"saves_comments", "shortens_extension", b"shortens_extension", "spends_last_attempt", b"spends_last_attempt", "text", b"text", "used_attempts", b"used_attempts", "value", b"value"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["digest", b"digest", "listed", b"listed", "text", b"text"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["changes_unit", b"changes_unit", "class_due", b"class_due", "digest", b"digest", "extends_for", b"extends_for", "faq_answer", b"faq_answer", "faq_question", b"faq_question", "for_team", b"for_team", "gives_many_zeros", b"gives_many_zeros", "gives_zeros", b"gives_zeros", "hands_in_after_cutoff", b"hands_in_after_cutoff", "hands_in_late", b"hands_in_late", "held_after_grade", b"held_after_grade", "held_after_solution", b"held_after_solution", "identical_work", b"identical_work", "ignores_held_work", b"ignores_held_work", "keeps_later_date", b"keeps_later_date", "leaves_out_changes", b"leaves_out_changes", "leaves_out_marks", b"leaves_out_marks", "listed", b"listed", "post_for_class", b"post_for_class", "releases_excuse", b"releases_excuse", "releases_fail", b"releases_fail", "releases_feedback", b"releases_feedback", "releases_grade", b"releases_grade", "releases_pass", b"releases_pass", "replaces_attempt", b"replaces_attempt", "replaces_extension", b"replaces_extension", "replaces_graded_attempt", b"replaces_graded_attempt", "replaces_section_due", b"replaces_section_due", "replaces_separate_work", b"replaces_separate_work", "saves_comments", b"saves_comments", "shortens_extension", b"shortens_extension", "spends_last_attempt", b"spends_last_attempt", "text", b"text", "used_attempts", b"used_attempts", "value", b"value"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    def WhichOneof(self, oneof_group: _Never) -> None: ...
+    _WhichOneofReturnType_value: _TypeAlias = _typing.Literal["for_team", "hands_in_late", "hands_in_after_cutoff", "held_after_solution", "held_after_grade", "spends_last_attempt", "replaces_attempt", "replaces_graded_attempt", "replaces_separate_work", "extends_for", "keeps_later_date", "replaces_extension", "shortens_extension", "replaces_section_due", "class_due", "used_attempts", "releases_grade", "releases_pass", "releases_fail", "releases_excuse", "releases_feedback", "gives_zeros", "gives_many_zeros", "ignores_held_work", "identical_work", "leaves_out_changes", "leaves_out_marks", "saves_comments", "changes_unit", "faq_question", "faq_answer", "post_for_class"]  # noqa: Y015
+    _WhichOneofArgType_value: _TypeAlias = _typing.Literal["value", b"value"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType_value) -> _WhichOneofReturnType_value | None: ...
 
 Global___Effect: _TypeAlias = Effect  # noqa: Y015
 

@@ -1,5 +1,6 @@
 """/extend and /allowattempt: a later due date, or another attempt, for one student and their team."""
 
+from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import Literal, TypedDict
@@ -17,7 +18,6 @@ from bot.client import (
     LmsError,
     NewExtension,
     NewExtraAttempt,
-    Team,
     User,
 )
 from bot.commands.assignments import router
@@ -57,6 +57,8 @@ from bot.core.errors import BadArgument, unless_failed
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role
 from bot.core.phrases import names_together
+from bot.core.previews.effect_values import ClassDue, ForTeam, KeepsLaterDate, Person, UsedAttempts
+from bot.core.previews.effects import Preview, collecting_previews, report
 from bot.core.richtext import bold
 from bot.replies import card, saved_card
 from bot.replies.early_reading import published_solutions
@@ -115,7 +117,6 @@ async def extension_warnings(chat: Chat, assignment: Assignment, student: str, d
 async def preview_extension(chat: Chat, values: ExtendArgs) -> Reply | Card:
     assignment = await find_assignment(chat, values["assignment"])
     due = await new_due(chat, values)
-    everybodys = chat.calendar.deadline(assignment.everybodys_due)
     if due < assignment.everybodys_due:
         raise _before_everybodys(chat, assignment, due)
     chosen, *others = values["student"].split(",")
@@ -124,43 +125,64 @@ async def preview_extension(chat: Chat, values: ExtendArgs) -> Reply | Card:
     if section := await section_called(chat, chosen):
         return await preview_for(chat, assignment, section, due)
     student = await student_name(chat, chosen)
-    active = await active_extensions(chat, assignment)
-    earlier = active.get(chosen)
-    if values["due"] == USUAL and not earlier:
+    if values["due"] == USUAL and chosen not in await active_extensions(chat, assignment):
         raise BadValue(
             _("{student} has no extension for {assignment}.", student=student, assignment=assignment.label)
         )
     if values["due"] == HAND_IN and due <= (await chat.lms.assignment_for(assignment.id, chosen)).due:
         raise await not_late(chat, chosen, assignment.label)
-    team = await _with_team(chat, assignment.id, chosen, student)
-    later = [
-        each
-        for each in active.values()
-        if each.student in team and each.due > due and (not earlier or each.due != earlier.due)
-    ]
-    names = [name for username, name in team.items() if all(each.student != username for each in later)]
-    subject = {"assignment": assignment.label, "student": names_together(names)}
-    if values["due"] == USUAL:
+    preview = await _preview(chat, NewExtension(assignment_id=assignment.id, student=chosen, due=due))
+    warnings = await extension_warnings(chat, assignment, chosen, due)
+    shown = extension_card(
+        chat, assignment, student, due, preview, warnings, takes_back=values["due"] == USUAL
+    )
+    is_plain = isinstance(values["due"], datetime) and not concerns_teammates(preview) and not warnings
+    return Card(shown, "", only_repeats_input=True) if is_plain and chat.incoming.form else shown
+
+
+async def _preview(chat: Chat, request: NewExtension | NewExtraAttempt) -> Preview:
+    """Asks the nodes what the write would do. The card's button agrees to that."""
+    with collecting_previews() as previews:
+        await chat.lms.previewing.post(chat.request_id, request)
+    report(preview := Preview.sum_of(previews))
+    return preview
+
+
+def concerns_teammates(preview: Preview) -> bool:
+    return bool(preview.effects_of(ForTeam, KeepsLaterDate))
+
+
+def extension_card(
+    chat: Chat,
+    assignment: Assignment,
+    student: str,
+    due: datetime,
+    preview: Preview,
+    warnings: Sequence[str],
+    *,
+    takes_back: bool = False,
+) -> Reply:
+    """Describes the preview of an extension for one student and their team."""
+    subject = {"assignment": assignment.label, "student": _recipients(preview, student)}
+    if takes_back:
         question = _("Take back the extension of {assignment} for {student}?", **subject)
     else:
         question = _("Extend {assignment} for {student}?", **subject)
-    warnings = await extension_warnings(chat, assignment, chosen, due)
-    shown = card(
-        f"{question} {new_date_line(chat, due)}",
-        _("Due date for everyone else: {when}", when=everybodys),
-        *([_("They are a team, so the extension applies to all of them.")] if len(names) > 1 else []),
-        *(
-            _(
-                "{student} keeps a later date: {when}",
-                student=each.student_name,
-                when=chat.calendar.deadline(each.due),
-            )
-            for each in later
-        ),
-        *map(bold, warnings),
-    )
-    is_plain = isinstance(values["due"], datetime) and len(team) == 1 and not warnings
-    return Card(shown, "", only_repeats_input=True) if is_plain and chat.incoming.form else shown
+    class_due = preview.effect(ClassDue)
+    everybodys = chat.calendar.deadline(class_due.when if class_due else assignment.everybodys_due)
+    details = [_("Due date for everyone else: {when}", when=everybodys)]
+    if preview.effect(ForTeam):
+        details.append(_("They are a team, so the extension applies to all of them."))
+    for kept in preview.values_of(KeepsLaterDate):
+        when = chat.calendar.deadline(kept.when)
+        details.append(_("{student} keeps a later date: {when}", student=kept.student.name, when=when))
+    return card(f"{question} {new_date_line(chat, due)}", *details, *map(bold, warnings))
+
+
+def _recipients(preview: Preview, student: str) -> str:
+    """Names those who get the extension or the attempt: members of the team, or else only the student."""
+    team = preview.effect(ForTeam)
+    return names_together([member.name for member in team.students] if team else [student])
 
 
 def _before_everybodys(chat: Chat, assignment: Assignment, given: datetime) -> LmsError:
@@ -209,7 +231,7 @@ async def extend(chat: Chat, values: ExtendArgs) -> Reply:
         chat.request_id, NewExtension(assignment_id=values["assignment"], student=chosen, due=due)
     )
     extension = receipt.item
-    details, buttons = await extension_effects(chat, extension)
+    details, buttons = await extension_result(chat, extension, receipt.teammates)
     return saved_card(
         receipt,
         _(
@@ -223,11 +245,13 @@ async def extend(chat: Chat, values: ExtendArgs) -> Reply:
     )
 
 
-async def extension_effects(chat: Chat, extension: Extension) -> tuple[list[str], list[Button]]:
-    """The lines and buttons after an extension: who is notified, and the assignment."""
+async def extension_result(
+    chat: Chat, extension: Extension, teammates: Sequence[Person]
+) -> tuple[list[str], list[Button]]:
+    """Returns the lines and buttons after an extension: who is notified, and the assignment."""
     # The extension is granted anyway.
     assignment = await unless_failed(chat.lms.get(Assignment, extension.assignment_id))
-    partners = await _partners_with(chat, assignment, extension) if assignment else []
+    partners = [teammate.name for teammate in teammates]
     notified = (
         _("So do the others in the team: {names}. The team is notified.", names=names_together(partners))
         if partners
@@ -240,6 +264,12 @@ class AllowAttemptArgs(TypedDict):
     assignment: str
     student: str
     due: datetime | Literal[""] | None
+
+
+def _extra_attempt(values: AllowAttemptArgs) -> NewExtraAttempt:
+    return NewExtraAttempt(
+        assignment_id=values["assignment"], student=values["student"], due=values["due"] or None
+    )
 
 
 async def preview_attempt(chat: Chat, values: AllowAttemptArgs) -> Reply:
@@ -262,16 +292,19 @@ async def preview_attempt(chat: Chat, values: AllowAttemptArgs) -> Reply:
         raise BadArgument("due", _("{assignment} closed on {when}.", assignment=title, when=when))
     if due and due < assignment.everybodys_due:
         raise _before_everybodys(chat, assignment, due)
-    names = [*(await _with_team(chat, assignment.id, values["student"], student)).values()]
+    preview = await _preview(chat, _extra_attempt(values))
+    used = preview.effect(UsedAttempts)
     is_late = not due and assignment.past_due
     when = chat.calendar.due(due or assignment.due)
     return card(
         _(
             "Allow {student} another attempt at {assignment}?",
-            student=names_together(names),
+            student=_recipients(preview, student),
             assignment=title,
         ),
-        ngettext("Handed in {count} time so far", "Handed in {count} times so far", assignment.submissions),
+        ngettext(
+            "Handed in {count} time so far", "Handed in {count} times so far", used.count if used else 0
+        ),
         _("Due {when}: it will be late", when=when) if is_late else _("Due {when}", when=when),
         *(await answers_warning(chat, assignment, due) if due else []),
         *map(bold, await published_solutions(chat.lms, assignment)),
@@ -332,14 +365,8 @@ class _DueOrNo(DateArg):
 )
 async def allow_attempt(chat: Chat, values: AllowAttemptArgs) -> Reply:
     student = await student_name(chat, values["student"])
-    team = await _with_team(chat, values["assignment"], values["student"], student)
-    names = list(team.values())
-    receipt = await chat.lms.post(
-        chat.request_id,
-        NewExtraAttempt(
-            assignment_id=values["assignment"], student=values["student"], due=values["due"] or None
-        ),
-    )
+    receipt = await chat.lms.post(chat.request_id, _extra_attempt(values))
+    names = [student, *(teammate.name for teammate in receipt.teammates)]
     assignment = receipt.item
     return saved_card(
         receipt,
@@ -354,22 +381,3 @@ async def allow_attempt(chat: Chat, values: AllowAttemptArgs) -> Reply:
         ),
         buttons=[open_button(assignment)],
     )
-
-
-async def _with_team(chat: Chat, assignment_id: str, username: str, name: str) -> dict[str, str]:
-    """Maps user names to names, for the student's team or else the student alone."""
-    teams = await chat.lms.get_for(Team, [username], assignment_id=assignment_id)
-    found = [team.joined for team in teams if any(each.username == username for each in team.joined)]
-    return {member.username: member.display_name for member in found[0]} if found else {username: name}
-
-
-async def _partners_with(chat: Chat, assignment: Assignment, extension: Extension) -> list[str]:
-    """The names of the other members who have the same due date. Empty if that cannot be read now."""
-    try:
-        team = await _with_team(chat, assignment.id, extension.student, "")
-        del team[extension.student]
-        active = await active_extensions(chat, assignment) if team else {}
-    except LmsError:
-        return []
-    due = {username: active[username].due for username in active}
-    return [name for who, name in team.items() if due.get(who, assignment.everybodys_due) == extension.due]

@@ -4,15 +4,16 @@ from bot.client import HeldAfter, Lateness, Submission
 from bot.core.dates import Calendar
 from bot.core.i18n import _
 from bot.core.messages import Button
+from bot.core.previews.effect_values import HeldAfterGrade, HeldAfterSolution
 from bot.core.previews.effects import Preview
 from bot.replies import button
 
 
 def held_after(preview: Preview) -> HeldAfter | None:
     """Why the previewed hand-in would be held."""
-    if preview.effect("HELD_AFTER_SOLUTION"):
+    if preview.effect(HeldAfterSolution):
         return HeldAfter.SOLUTION
-    return HeldAfter.GRADE if preview.effect("HELD_AFTER_GRADE") else None
+    return HeldAfter.GRADE if preview.effect(HeldAfterGrade) else None
 
 
 def short_reason(reason: HeldAfter) -> str:

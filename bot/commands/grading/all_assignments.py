@@ -20,6 +20,7 @@ from bot.core.declarations.confirmation import Card
 from bot.core.errors import BadArgument, unless_failed
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import Reply
+from bot.core.previews.effect_values import GivesZeros, ReleasesFeedback, ReleasesGrade, ReleasesResult
 from bot.core.previews.effects import (
     EffectsChanged,
     Preview,
@@ -35,17 +36,6 @@ from documents.language.name_order import name_list
 NAMES_SHOWN = 5
 BUTTONS_MAX = 3
 ARE_DRAFTS = N_("These grades are drafts: students see them after you release them.")
-_ZERO_EFFECTS = "GIVES_ZEROS", "GIVES_MANY_ZEROS"
-_ORDINARY_EFFECTS = frozenset(
-    {
-        *_ZERO_EFFECTS,
-        "RELEASES_GRADE",
-        "RELEASES_PASS",
-        "RELEASES_FAIL",
-        "RELEASES_EXCUSE",
-        "RELEASES_FEEDBACK",
-    }
-)
 _REFUSALS = frozenset({"FAILED_PRECONDITION", "INVALID_ARGUMENT", "NOT_FOUND", "PERMISSION_DENIED"})
 
 
@@ -122,8 +112,8 @@ async def preview_releases(chat: Chat) -> Card:
                 "{count} submission is not graded yet.", "{count} submissions are not graded yet.", ungraded
             )
             details = [ngettext("{count} grade", "{count} grades", count), *note]
-            zeros = next((each for each in preview.effects if each.reason in _ZERO_EFFECTS), None)
-            body = plain(str(zeros.shown(chat.hides_names))) if zeros else None
+            zeros = preview.effects_of(GivesZeros)
+            body = plain(str(zeros[0].shown(chat.hides_names))) if zeros else None
             rows.append(Row(assignment.label, details, body=body))
             releases.append(f"{assignment.id}:{preview.digest}")
             total += count
@@ -225,14 +215,10 @@ async def _why_not_released(chat: Chat, assignment: Assignment, preview: Preview
         chat, assignment, await chat.lms.get_all(User, enabled_role="student", without_work=assignment.id)
     ):
         return why
-    warnings = [
-        *(
-            str(each.shown(chat.hides_names))
-            for each in preview.effects
-            if each.reason not in _ORDINARY_EFFECTS
-        ),
-        *await missing_test_runs(chat, assignment),
-    ]
+    for effect in preview.effects:
+        if not isinstance(effect.value, ReleasesGrade | ReleasesResult | ReleasesFeedback | GivesZeros):
+            return str(effect.shown(chat.hides_names))
+    warnings = await missing_test_runs(chat, assignment)
     return warnings[0] if warnings else ""
 
 

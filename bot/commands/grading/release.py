@@ -36,6 +36,7 @@ from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Pre
 from bot.core.declarations.roles import MAY_ASSIGN, MAY_RELEASE
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import Reply
+from bot.core.previews.effect_values import IdenticalWork, IgnoresHeldWork, LeavesOutChanges
 from bot.core.previews.effects import Preview, collecting_previews, report
 from bot.core.richtext import bold
 from bot.replies import button, card, previewed, saved_card, total_group
@@ -112,7 +113,7 @@ async def preview_release(chat: Chat, values: ReleaseArgs) -> Reply | Card | Non
     )
     if not count or (is_expected and not has_doubt):
         return None
-    if not effects.effect("IGNORES_HELD_WORK"):
+    if not effects.effect(IgnoresHeldWork):
         warnings += (await sent_earlier.waiting(chat, assignment.id))[0]
     _next, ungraded = await next_ungraded(chat, item)
     return card(
@@ -132,7 +133,7 @@ async def preview_release(chat: Chat, values: ReleaseArgs) -> Reply | Card | Non
 
 
 def _needs_look(effects: Preview) -> bool:
-    return bool(effects.effect("IDENTICAL_WORK"))
+    return bool(effects.effect(IdenticalWork))
 
 
 async def _with_effects[T](release: Awaitable[T]) -> tuple[T | None, Preview]:
@@ -141,9 +142,7 @@ async def _with_effects[T](release: Awaitable[T]) -> tuple[T | None, Preview]:
 
 
 def _unsaved(chat: Chat, preview: Preview) -> list[str]:
-    return [
-        str(each.shown(chat.hides_names)) for each in preview.effects if each.reason == "LEAVES_OUT_CHANGES"
-    ]
+    return [str(effect.shown(chat.hides_names)) for effect in preview.effects_of(LeavesOutChanges)]
 
 
 class ReleaseSoFar(TypedDict):

@@ -17,6 +17,7 @@ from bot.core.declarations.args import Choice
 from bot.core.dialogs.questions import CHOICES_MAX
 from bot.core.i18n import _
 from bot.core.messages import Button
+from bot.core.previews.effect_values import LeavesOutMarks
 from bot.core.previews.effects import remember, with_digest
 from bot.core.richtext import Content
 from bot.replies import button
@@ -171,8 +172,7 @@ async def _same_points_button(chat: Chat, team: Sequence[MemberGrade], grade: Gr
         with suppress(ValueError):  # the versions of a very large team do not fit into a button
             offer = button(label, "grade", work[0], points, f"replaces={_versions(team, ungraded)}")
             preview = await chat.lms.effects_of_first_grades(work)
-            has_warning = any(effect.reason == "LEAVES_OUT_MARKS" for effect in preview.effects)
-            return [offer if has_warning else with_digest(offer, remember(preview))]
+            return [offer if preview.effect(LeavesOutMarks) else with_digest(offer, remember(preview))]
     return []
 
 

@@ -31,6 +31,7 @@ from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _, words_in_all_languages
 from bot.core.messages import Awaited, Reply
 from bot.core.parsing.grader_words import asks_to_go_back, is_for_bot
+from bot.core.previews.effect_values import SavesComments
 from bot.core.previews.effects import CONSENT, EffectsChanged
 from bot.core.richtext import plain
 from bot.replies import card
@@ -184,9 +185,9 @@ class _Handler:
         try:
             return await saving.save(chat, work, meaning)
         except EffectsChanged as changed:
-            has_others = any(each.reason != "SAVES_COMMENTS" for each in changed.preview.effects)
-            comments = changed.preview.effect("SAVES_COMMENTS")
-            if has_others and self.shown == (comments.digest if comments else 0):
+            comments = changed.preview.effects_of(SavesComments)
+            has_others = len(changed.preview.effects) > len(comments)
+            if has_others and self.shown == (comments[0].digest if comments else 0):
                 raise
             return replace(
                 await self._ask_with_piece(unapplied_lines.grade_to_check(meaning), line), refused=True

@@ -4,9 +4,8 @@ from bot.chat import Chat
 from bot.client import Piece, RegradeAnswer
 from bot.commands.grading_queue.work import Work
 from bot.core.errors import ignoring
+from bot.core.previews.effect_values import ReleasesGrade, ReleasesResult
 from bot.core.previews.effects import Preview, collecting_previews
-
-_RELEASES = frozenset({"RELEASES_GRADE", "RELEASES_PASS", "RELEASES_FAIL", "RELEASES_EXCUSE"})
 
 
 async def preview_of(
@@ -23,5 +22,6 @@ async def released_scores(
 ) -> str:
     """Says what students would get. The scores are after the late penalty, and include those of teammates."""
     answer = RegradeAnswer(piece.regrade_id, text)
-    effects = (await preview_of(chat, work, piece.earned, answer, alone=alone)).effects
-    return " ".join(str(each.shown(chat.hides_names)) for each in effects if each.reason in _RELEASES)
+    preview = await preview_of(chat, work, piece.earned, answer, alone=alone)
+    releases = preview.effects_of(ReleasesGrade, ReleasesResult)
+    return " ".join(str(effect.shown(chat.hides_names)) for effect in releases)

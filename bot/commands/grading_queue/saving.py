@@ -19,6 +19,7 @@ from bot.core.blocks import facts
 from bot.core.errors import ignoring
 from bot.core.i18n import _
 from bot.core.messages import Reply
+from bot.core.previews.effect_values import SavesComments
 from bot.core.previews.effects import CONSENT, EffectsChanged
 from bot.replies import saved_card
 from bot.replies.grade_lines import grade_points
@@ -72,8 +73,8 @@ async def save_piece(chat: Chat, work: Work, request: SavePiece) -> Outcome:
     try:
         return await save(chat, work, earned, stops=request.stops, alone=request.alone)
     except EffectsChanged as changed:
-        saved = changed.preview.effect("SAVES_COMMENTS")
-        if saved is None or not shown or shown == saved.digest:
+        saved = changed.preview.effects_of(SavesComments)
+        if not saved or not shown or shown == saved[0].digest:
             raise  # The core lists what the piece's card does not show.
     return await changed_piece(chat, work)
 

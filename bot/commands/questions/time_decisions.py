@@ -6,8 +6,13 @@ from functools import partial
 from typing import TypedDict
 
 from bot.chat import Chat
-from bot.client import Assignment, Team, Thread, TimeRequest
-from bot.commands.assignments.extensions import extension_effects, extension_warnings, preview_extension
+from bot.client import Assignment, Thread, TimeRequest
+from bot.commands.assignments.extensions import (
+    concerns_teammates,
+    extension_card,
+    extension_result,
+    extension_warnings,
+)
 from bot.commands.questions import router
 from bot.commands.questions.more_time import later_dates
 from bot.commands.questions.personal_threads import (
@@ -26,12 +31,13 @@ from bot.core.bad_values import BadValue
 from bot.core.dates import Calendar
 from bot.core.declarations.arg_kinds import DateArg
 from bot.core.declarations.args import Arg, Choice
-from bot.core.declarations.confirmation import Card, Confirmation, NoCard
+from bot.core.declarations.confirmation import Confirmation, NoCard
 from bot.core.declarations.inputs import Input, Kind
 from bot.core.declarations.roles import MAY_EXTEND
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _, words_in_all_languages
 from bot.core.messages import Button, Reply
+from bot.core.previews.effects import Preview, collecting_previews, report
 from bot.replies import card, saved_card
 
 _WORDS = {GRANT: words_in_all_languages(N_("Grant")), DECLINE: words_in_all_languages(N_("Decline"))}
@@ -89,24 +95,25 @@ async def preview_decision(chat: Chat, values: DecideArgs) -> Reply | NoCard:
         raise BadArgument(
             "decision", _("{student} already has until {when}.", student=thread.asker_name, when=when)
         )
-    extends = decision != DECLINE and due > request.current_due
-    warnings = extends and await extension_warnings(
-        chat, await chat.lms.get(Assignment, request.assignment_id), thread.student, due
-    )
-    teams = (
-        await chat.lms.get_for(Team, [thread.student], assignment_id=request.assignment_id)
-        if extends and chat.incoming.press
-        else []
-    )
-    if not (warnings or is_other_date or chat.began_plainly or any(len(each.joined) > 1 for each in teams)):
-        return NoCard("")
-    if not extends:
+    needs_card = is_other_date or chat.began_plainly
+    if decision == DECLINE or due <= request.current_due:
+        if not needs_card:
+            return NoCard("")
         question = _("Decline this request?") if decision == DECLINE else _("Grant this request?")
         return card(question, headline(thread), *message_lines(thread, chat.calendar))
-    shown = await preview_extension(
-        chat, {"assignment": request.assignment_id, "student": thread.student, "due": due}
-    )
-    reply = shown.reply if isinstance(shown, Card) else shown
+    assignment = await chat.lms.get(Assignment, request.assignment_id)
+    warnings = await extension_warnings(chat, assignment, thread.student, due)
+    if not (needs_card or warnings or chat.incoming.press):
+        return NoCard("")
+    with collecting_previews() as previews:
+        await chat.lms.previewing.decide_time_request(
+            chat.request_id, thread.id, grant=True, due=due if is_other_date else None
+        )
+    preview = Preview.sum_of(previews)
+    if not (needs_card or warnings or concerns_teammates(preview)):
+        return NoCard("")
+    report(preview)
+    reply = extension_card(chat, assignment, thread.asker_name, due, preview, warnings)
     return replace(reply, buttons=((another_date_button(thread),),))
 
 
@@ -156,6 +163,6 @@ async def decide(chat: Chat, values: DecideArgs) -> Reply:
         result = _("{student} already has until {when} for {assignment}", **named)
     else:
         result = _("Granted: {student} has until {when} for {assignment}", **named)
-        details, buttons = await extension_effects(chat, extension)
+        details, buttons = await extension_result(chat, extension, receipt.teammates)
     saved = saved_card(receipt, result, *details, buttons=[*buttons, menu_button("inbox")])
     return replace(saved, on_reply=f"answer:{thread.id}")

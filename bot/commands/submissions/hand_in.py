@@ -140,8 +140,7 @@ async def _sheet(chat: Chat, assignment_id: str, sent_at: datetime | None, kept:
     assignment, preview = attempt.assignment, attempt.preview
     listed = [each.text.with_times(chat.calendar.absolute) for each in preview.effects if each.listed]
     details = Blocks(lines(*attempt.details(), *hand_in_notes(assignment), *listed))
-    is_late = preview.effect("HANDS_IN_LATE") or preview.effect("HANDS_IN_AFTER_CUTOFF")
-    refused = kept if kept and is_late else (CONSENT.get() or Consent()).refused_request
+    refused = kept if kept and preview.is_late else (CONSENT.get() or Consent()).refused_request
     return WorkSheet(
         assignment.title,
         WorkCard(attempt.headline, details, f"{preview.digest:x}", refused),

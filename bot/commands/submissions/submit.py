@@ -3,7 +3,7 @@
 import asyncio
 import re
 from collections import Counter
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping, Sequence, Set
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from operator import eq
@@ -13,7 +13,7 @@ from bot import arguments
 from bot.arguments import assignment_rules, late_penalties
 from bot.arguments.titles import id_or_title_start
 from bot.chat import Chat
-from bot.client import Assignment, LateDays, Lateness, Receipt, Submission, Team
+from bot.client import Assignment, LateDays, Receipt, Submission, Team
 from bot.commands.assignments import late_work, sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
 from bot.commands.assignments.submission_drafts import first_sent
@@ -41,6 +41,7 @@ from bot.core.declarations.roles import STUDENTS
 from bot.core.files.file_content import digest_of
 from bot.core.i18n import N_, _, percentage
 from bot.core.messages import FileRef, FileUnavailable, Reply
+from bot.core.previews.effect_values import ForTeam, HandsInAfterCutoff, HandsInLate
 from bot.core.previews.effects import Preview
 from bot.core.richtext import Content, bold, lines, quote
 from bot.replies import card, saved_card
@@ -48,7 +49,6 @@ from bot.replies.code_check import syntax_warnings
 from bot.replies.grade_lines import grade_points
 from bot.replies.late_day_lines import late_days_spent, left_line
 from bot.replies.review_lines import hand_in_notes, metadata_warnings
-from documents.language.name_order import as_spoken
 from documents.language.name_search import Fit, fit
 from documents.language.names import Item, Spelling, ids_meant, is_of_kind, name_assignments
 from documents.language.names_nouns import GENERAL, KINDS, NOUNS
@@ -196,24 +196,22 @@ async def next_attempt(
     assignment = await open_assignment(chat, assignment_id, calendar)
     earlier = await chat.lms.get_all(Submission) if has_files or assignment.submissions else []
     replaced = _newest(earlier, assignment)
-    may_have_team = preview.effect("FOR_TEAM") or assignment.team_max > 1
+    for_team, lateness = preview.effect(ForTeam), preview.effect(HandsInLate)
+    recipients = {student.username for student in for_team.students} if for_team else set()
+    may_have_team = for_team or assignment.team_max > 1
     teams = await chat.lms.get_all(Team, assignment_id=assignment.id) if may_have_team else []
-    lateness = _lateness(preview)
-    team = next((each for each in teams if not each.invited), None)
-    if team is not None and (recipients := preview.effect("FOR_TEAM")):
-        team = _only_for(team, recipients.values["students"])
+    team = next((each for each in teams if not each.invited), None) if for_team else None
     advice = ""
-    if lateness.late:
+    if lateness:
         advice = sent_earlier.advice(
             assignment, calendar, first_sent(chat, assignment.id) or sent_at, sent_at
         )
     elif preview.pressed_at and assignment.is_late_at(now + _SOON):
         advice = _("You pressed in time. If you confirm this same work within a day, it is not late.")
-    elif assignment.past_due and WORK_TIMES.get() and not preview.effect("HANDS_IN_AFTER_CUTOFF"):
+    elif assignment.past_due and WORK_TIMES.get() and not preview.effect(HandsInAfterCutoff):
         advice = _("Your work arrived in time. Hand it in within a minute, and it is not late.")
-    members = [] if team is None else [each.username for each in team.joined if not each.closed]
     due = chat.calendar.due(assignment.due)
-    warning = [bold(_("LATE: it was due {due}", due=due))] if lateness.late else []
+    warning = [bold(_("LATE: it was due {due}", due=due))] if lateness else []
     if held_after := late_work.held_after(preview):
         warning.append(bold(late_work.notice_for_student(held_after)))
         advice, replaces = "", await _until_accepted(chat, assignment, replaced)
@@ -227,14 +225,14 @@ async def next_attempt(
         _hand_in_question(assignment, replaced),
         warning=warning,
         facts=[
-            (_("For"), _recipients(team) if team else None),
-            (_("Due"), None if lateness.late else due),
+            (_("For"), _recipient_names(team, recipients) if team else None),
+            (_("Due"), None if lateness else due),
             (_("Late penalty"), _penalty(assignment, lateness, now)),
         ],
         notes=[
-            *(_team_notes(team) if team else _invitations(teams)),
-            *await _late_days(chat, assignment.id, lateness.late_days),
-            *_late_for_teammates(assignment, members, lateness),
+            *(_team_notes(team, recipients) if team else _invitations(teams)),
+            *await _late_days(chat, assignment.id, lateness.late_days if lateness else 0),
+            *_late_for_teammates(assignment, recipients, lateness),
             *([advice] if advice else []),
             *replaces,
         ],
@@ -286,21 +284,6 @@ async def preview_submission(chat: Chat, values: SubmitArgs) -> Card:
     shown = card(attempt.headline, *attempt.details(attached), *content)
     shown = replace(shown, brief=card(attempt.headline, facts(attached), *content).text)
     return Card(shown, assignment.title)
-
-
-def _only_for(team: Team, names: str) -> Team:
-    """The team as at the time from which the work counts. `names` lists the members who get the work."""
-    listed = f", {names.replace('; ', ', ')}, "
-    members = (
-        replace(each, closed=f", {as_spoken(each.display_name)}, " not in listed) for each in team.members
-    )
-    return replace(team, members=tuple(members))
-
-
-def _lateness(preview: Preview) -> Lateness:
-    if (late := preview.effect("HANDS_IN_LATE")) is None:
-        return Lateness()
-    return Lateness(late=True, percent=int(late.values["percent"]), late_days=int(late.values["late_days"]))
 
 
 async def _check_open(chat: Chat, assignment_id: str) -> None:
@@ -480,9 +463,9 @@ def _refusal(chat: Chat, assignment: Assignment) -> str:
     return assignment_rules.refusal(assignment, chat.calendar, sent)
 
 
-def _penalty(assignment: Assignment, lateness: Lateness, now: datetime) -> str:
+def _penalty(assignment: Assignment, lateness: HandsInLate | None, now: datetime) -> str:
     policy = assignment.rules.late
-    if not (lateness.percent and policy):
+    if not (lateness and lateness.percent and policy):
         return ""
     return _(
         "{how_late}: up to {points} of {points_max} points off ({percent})",
@@ -536,21 +519,23 @@ def _invitations(teams: Sequence[Team]) -> list[str]:
     """A student who has joined no team hands in alone."""
     return [
         _("For you alone. To hand in with {names}, first join the team in /teams.", names=names)
-        for names in (member_names(team.joined) for team in teams)
+        for names in (member_names(team.joined) for team in teams if team.invited)
     ]
 
 
-def _recipients(team: Team) -> str:
-    """Who gets the work. Empty if nobody else is in the team."""
-    return member_names([each for each in team.joined if not each.closed]) if len(team.members) > 1 else ""
+def _recipient_names(team: Team, recipients: Set[str]) -> str:
+    """Names the members who get the work. Empty if nobody else is in the team."""
+    if len(team.members) < 2:
+        return ""
+    return member_names([member for member in team.joined if member.username in recipients])
 
 
-def _team_notes(team: Team) -> list[str]:
+def _team_notes(team: Team, recipients: Set[str]) -> list[str]:
     """Who gets the work later, and who does not."""
     if len(team.members) < 2:
         return []
     invited = [member for member in team.members if member.invited]
-    closed = [member for member in team.joined if member.closed]
+    closed = [member for member in team.joined if member.username not in recipients]
     notes = []
     if invited:
         notes.append(_("{names} will get it as well after joining your team.", names=member_names(invited)))
@@ -564,9 +549,9 @@ def _team_notes(team: Team) -> list[str]:
     return notes
 
 
-def _late_for_teammates(assignment: Assignment, members: Sequence[str], lateness: Lateness) -> list[str]:
+def _late_for_teammates(assignment: Assignment, members: Set[str], lateness: HandsInLate | None) -> list[str]:
     """A warning, because the card shows only the sender's penalty. `members` includes the sender."""
-    may_be_late = lateness.late or (assignment.extended_due and assignment.past_due_for_class)
+    may_be_late = lateness or (assignment.extended_due and assignment.past_due_for_class)
     if len(members) < 2 or not assignment.rules.late or not may_be_late:
         return []
     return [_("Each member's own due date and late days apply, so a teammate may lose points.")]

@@ -26,11 +26,13 @@ from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.roles import MAY_EXTEND
 from bot.core.i18n import N_, _, percentage
 from bot.core.messages import FileRef, Reply
+from bot.core.previews.effect_values import ForTeam, HandsInLate, ReplacesAttempt, ReplacesGradedAttempt
 from bot.core.previews.effects import Preview, collecting_previews, report
 from bot.core.richtext import bold, lines, quote
 from bot.replies import card, saved_card, upload_ready
 from bot.replies.grade_lines import open_work_button
 from bot.replies.late_day_lines import late_days_spent
+from documents.language.name_order import name_list
 from protos.limits import TEXT_CHARACTERS_MAX
 
 SHOWN_CHARACTERS = 500
@@ -94,9 +96,9 @@ async def preview_for_student(chat: Chat, values: SubmitForArgs) -> Reply:
             ),
         )
     report(preview := Preview.sum_of(previews))
-    late, team = preview.effect("HANDS_IN_LATE"), preview.effect("FOR_TEAM")
-    percent, days = (int(late.values[name]) if late else 0 for name in ("percent", "late_days"))
-    earlier = [str(each.text) for each in preview.effects if each.reason.startswith("REPLACES_")]
+    late, team = preview.effect(HandsInLate), preview.effect(ForTeam)
+    percent, days = (late.percent, late.late_days) if late else (0, 0)
+    earlier = [str(effect.text) for effect in preview.effects_of(ReplacesAttempt, ReplacesGradedAttempt)]
     if earlier and not assignment.rules.best_attempt:
         earlier.append(_("Only the newest attempt is graded."))
     student = await student_name(chat, values["student"])
@@ -105,7 +107,7 @@ async def preview_for_student(chat: Chat, values: SubmitForArgs) -> Reply:
         _("Hand in {assignment} for {student}?", assignment=assignment.label, student=student),
         *([bold(_("LATE: it was due {due}", due=chat.calendar.due(assignment.due)))] if late else []),
         facts(
-            (_("For"), team.values["students"] if team else None),
+            (_("For"), name_list(member.name for member in team.students) if team else None),
             (_("Received"), chat.calendar.absolute(values["received"])),
             (
                 _("Late penalty"),

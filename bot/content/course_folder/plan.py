@@ -45,7 +45,6 @@ from bot.core.i18n import _
 from bot.core.messages import Role
 from bot.core.previews.effects import CONSENT, Consent, EffectsChanged, Preview, unconfirmed
 from bot.core.previews.rehearsal import rehearse
-from protos.effects import SHOWS_SOLUTION
 
 READINGS_MAX = 20
 READING_PAUSE_SECONDS = 0.2
@@ -163,8 +162,10 @@ async def _unagreed_solution(plan: Plan, step: Step) -> str:
     """Nobody reads a script's list, so an early solution is an open question until it has an answer."""
     if not step.runs_last or plan.is_told_to_publish(step):
         return ""
-    effect = Preview.sum_of(await rehearse(lambda: step.run(secrets.token_hex(16)))).effect(SHOWS_SOLUTION)
-    if effect is None:
+    preview = Preview.sum_of(await rehearse(lambda: step.run(secrets.token_hex(16))))
+    if not preview.secrets:
         return ""
     answer = shlex.quote(f"{Verb.PUBLISH} {step.key}")
-    return _("{why}. To publish it anyway, add --answer {answer}", why=str(effect.text), answer=answer)
+    return _(
+        "{why}. To publish it anyway, add --answer {answer}", why=str(preview.secrets[0].text), answer=answer
+    )

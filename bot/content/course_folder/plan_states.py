@@ -16,7 +16,6 @@ from bot.content.course_folder.steps import Plan, StepPreview
 from bot.core.i18n import _
 from bot.core.previews.effects import CONSENT, Preview, collecting_previews, report, unconfirmed
 from bot.core.previews.rehearsal import REHEARSING, rehearse
-from protos.effects import SHOWS_SOLUTION
 
 Run = Callable[[str], Awaitable[object]]
 
@@ -97,7 +96,7 @@ async def add_with_state(
         warnings = [
             each.text.with_times(plan.calendar.absolute)
             for each in found.effects
-            if each.listed and each.reason != SHOWS_SOLUTION  # the card lists that one
+            if each.listed and not each.kind.is_secret  # the card lists that one
         ]
         if change.restores:
             return warnings

@@ -28,12 +28,10 @@ from bot.content.course_folder.screening import Screening
 from bot.core.dates import Calendar
 from bot.core.i18n import _
 from bot.core.phrases import quoted
+from bot.core.previews.effect_values import ChangesUnit
 from bot.core.previews.effects import Preview, collecting_previews, report
 from bot.core.previews.rehearsal import REHEARSING, rehearse
-from protos.effects import SHOWS_SOLUTION
 
-_WARNINGS = frozenset({"CHANGES_UNIT"})
-"""A step's own words do not describe these effects."""
 _REFUSALS = frozenset(
     {"INVALID_ARGUMENT", "FAILED_PRECONDITION", "ABORTED", "NOT_FOUND", "PERMISSION_DENIED"}
 )
@@ -101,22 +99,23 @@ class Plan:
         if not any(each.digests for each in previews):
             previews = await rehearse(lambda: step.run(secrets.token_hex(16))) or previews
         found = Preview.sum_of(previews)
-        if (early := found.effect(SHOWS_SOLUTION)) and self.asks and not self.is_told_to_publish(step):
+        if found.secrets and self.asks and not self.is_told_to_publish(step):
             why = _(
                 "{why}. To publish it anyway, answer “{answer}”.",
-                why=str(early.text),
+                why=str(found.secrets[0].text),
                 answer=f"{Verb.PUBLISH} {step.key}",
             )
             self.remarks.append(replace(step, section=Section.LEFT_OUT, details=[why], verbs=[Verb.PUBLISH]))
             return False
-        warnings = [str(each.text) for each in found.effects if each.reason in _WARNINGS]
+        # A step's own words do not describe these effects.
+        warnings = [str(effect.text) for effect in found.effects_of(ChangesUnit)]
         step = replace(step, details=[*warnings, *step.details, *(details or ())], effects=found.digests)
         if step.section in {Section.WITHDRAW, Section.UNSYNCED}:
             self.withdrawals.append(step)
         else:
             self.changes.append(step)
             # The step's line says what it replaces.
-            effects = (replace(each, listed=each.reason == SHOWS_SOLUTION) for each in found.effects)
+            effects = (replace(each, listed=each.kind.is_secret) for each in found.effects)
             # Only an answer about a file is a yes to its findings.
             report(replace(found, effects=tuple(effects), doubtful_files=()))
         return True

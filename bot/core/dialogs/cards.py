@@ -13,8 +13,9 @@ from bot.core.context import using
 from bot.core.declarations.arg_kinds import DecidingArg
 from bot.core.declarations.confirmation import PREPARED, Card, NoCard
 from bot.core.errors import BadArgument, LmsError
-from bot.core.i18n import N_, AnyText, LazyText, _, decimal
+from bot.core.i18n import AnyText, LazyText, _
 from bot.core.messages import Button, FileUnavailable, Reply
+from bot.core.previews.effect_values import ReleasesGrade, TextForClass
 from bot.core.previews.effects import (
     CONSENT,
     Consent,
@@ -32,31 +33,9 @@ from bot.core.previews.score_changes import describe_score_changes
 from bot.core.richtext import Content, Span, Style, Text, bold, lines, plain, quote
 from bot.core.turn import dialog_steps as steps
 from bot.core.turn.conversation import ChatConversation
+from documents.language.name_order import as_spoken
 
 EFFECTS_SHOWN = 10
-_LATE = frozenset({"HANDS_IN_LATE", "HANDS_IN_AFTER_CUTOFF"})
-_GRADE = "RELEASES_GRADE"
-_QUOTED = {
-    "FAQ_QUESTION": N_("Everyone in the course will see this question:"),
-    "FAQ_ANSWER": N_("And this answer:"),
-    "POST_FOR_CLASS": N_("Everyone in the course will see this post:"),
-}
-"""The text of these effects is shown as a quote, below this line."""
-_NO_NEWS = frozenset({"CLASS_DUE", "CURRENT_TEXT"})
-"""These effects only name what an extension or a correction starts from."""
-_WHILE_GRADING = frozenset(
-    {"REPRICES_DRAFT", "REPRICES_RELEASED", "MOVES_ADJUSTED_GRADES", "STOPS_FOLLOWING_TESTS"}
-)
-"""A grader who hides names reads these effects without them."""
-_SCORES = frozenset({"CHANGES_SCORE", "ENDS_ZERO"})
-"""These effects are listed from Preview.scores, which also has the scores before."""
-_STORED_VALUES = frozenset(
-    {"CHANGED_ASSIGNMENT", "CURRENT_TESTS", "CURRENT_SCHEDULED", "CURRENT_UNPUBLISHED", "REPLACES_CONTACT"}
-    | {"REPLACES_WEIGHTS", "REPLACES_TOTAL_RULES", "REPLACES_LETTERS", "REPLACES_NUMBER_GRADES"}
-    | {"REPLACES_LATE_PENALTY", "REPLACES_LATE_DAYS", "REPLACES_REGRADE_DAYS", "REPLACES_TEAM_SIZE"}
-    | {"REPLACES_COURSE_TITLE", "REPLACES_TIME_ZONE"}
-)
-"""These effects only name the value that a write replaces, which the user has seen in its form."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -88,7 +67,7 @@ class Drawn:
     def only_repeats_form(self) -> bool:
         """Whether the card says nothing that the form has not shown, so that its button has confirmed."""
         preview = Preview.sum_of(self.previews)
-        is_plain = not preview.scores and all(each.reason in _NO_NEWS for each in preview.effects)
+        is_plain = not preview.scores and all(each.kind.is_starting_point for each in preview.effects)
         return self.repeats_form and is_plain
 
     @property
@@ -100,7 +79,7 @@ class Drawn:
             return False
         return (
             all(each.unchanged or (each.can_undo and not each.notifies) for each in preview.reports)
-            and all(each.reason in _STORED_VALUES for each in preview.effects)
+            and all(each.kind.is_stored_value for each in preview.effects)
             and not preview.scores
             and not any(isinstance(part, Span) and part.style is Style.BOLD for part in card.text.parts[1:])
         )
@@ -179,7 +158,7 @@ class Cards:
         so they get the work now, without handing it in. A late part does not replace what they have seen in
         time, because the user may remove it."""
         draft, running = drawn.dialog, self._conversation.running
-        is_late = any(each.reason in _LATE for preview in drawn.previews for each in preview.effects)
+        is_late = any(preview.is_late for preview in drawn.previews)
         is_known = draft == steps.with_refusal(draft, steps.refused_request(draft))
         if not drawn.previews or (is_late and draft.timing.refused) or (is_known and not is_pressed):
             return drawn
@@ -269,13 +248,14 @@ class Cards:
         return lines(*effects or [_("Nothing was saved, because a part of what you saw no longer applies.")])
 
     def _effect_lines(self, preview: Preview, *, are_described: bool) -> list[Content]:
-        listed = [
-            each for each in preview.effects if each.listed or not (are_described or each.reason in _SCORES)
-        ]
-        quoted = [each for each in listed if each.reason in _QUOTED]
-        listed = [each for each in listed if each.reason not in _QUOTED]
+        quotes, listed = [], []
+        for effect in preview.effects:
+            if isinstance(effect.value, TextForClass):
+                quotes.append(lines(LazyText(effect.kind.quoted_below), quote(effect.value.text)))
+            elif effect.listed or not (are_described or effect.kind.is_score_change):
+                listed.append(effect)
         return [
-            *(lines(_QUOTED[each.reason], quote(each.values["text"])) for each in quoted),
+            *quotes,
             *_about_files(preview.doubtful_files),
             *self._listed(listed[:EFFECTS_SHOWN]),
             *phrases.and_more(len(listed) - EFFECTS_SHOWN),
@@ -285,21 +265,23 @@ class Cards:
 
     def _listed(self, effects: Sequence[Effect]) -> Sequence[Content]:
         """A page shows the grades that students get as a table."""
-        grades = [each.values for each in effects if each.reason == _GRADE]
-        if not grades:
+        rows, others = [], []
+        for effect in effects:
+            if isinstance(grade := effect.value, ReleasesGrade):
+                score = f"{phrases.format_points(grade.score)} / {phrases.format_points(grade.maximum)}"
+                rows.append((as_spoken(grade.student.name), score))
+            else:
+                others.append(effect)
+        if not rows:
             return self._sentences(effects)
-        rows = [
-            (each["student"], f"{decimal(each['points'])} / {decimal(each['points_max'])}") for each in grades
-        ]
-        others = self._sentences(each for each in effects if each.reason != _GRADE)
         table = Table((_("Student"), _("Score")), rows)
-        return [rearranged(*self._sentences(effects), in_page=[table, *others])]
+        return [rearranged(*self._sentences(effects), in_page=[table, *self._sentences(others)])]
 
     def _sentences(self, effects: Iterable[Effect]) -> list[str]:
         return [self._text(each).with_times(self._conversation.calendar.absolute) for each in effects]
 
     def _text(self, effect: Effect) -> LazyText:
-        return effect.shown(effect.reason in _WHILE_GRADING and self._conversation.hides_names)
+        return effect.shown(effect.kind.hides_names and self._conversation.hides_names)
 
     def _difference(self, shown: int, now: Preview, otherwise: AnyText) -> str:
         """One line on how the effects differ from those with the digest `shown`."""

@@ -6,7 +6,7 @@ command does nothing to get either.
 
 import base64
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator
 from contextlib import AbstractContextManager, contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass, replace
@@ -20,7 +20,8 @@ from bot.core.messages import BUTTON_BYTES_MAX, Button
 from bot.core.previews.findings import DoubtfulFile
 from bot.core.previews.score_changes import ScoreChanges
 from bot.core.previews.write_reports import WriteReport
-from protos.effects import SHOWS_SOLUTION, digest_of
+from protos.effects import digest_of
+from protos.effects.kind import EffectKind
 
 SHOWN_MAX = 500
 """For so many cards and buttons, the bot can name what has changed since."""
@@ -30,8 +31,9 @@ STAMP = re.compile(r":~([\w-]{11})$", re.ASCII)
 
 @dataclass(frozen=True, slots=True)
 class Effect:
-    reason: str
-    values: Mapping[str, str]
+    kind: EffectKind
+    value: object
+    """An instance of a class in effect_values.py, or None if the effect is only shown."""
     text: LazyText
     digest: int
     listed: bool
@@ -64,14 +66,22 @@ class Preview:
         return frozenset(each.sha256 for each in self.doubtful_files if not each.on_hold)
 
     @property
+    def secrets(self) -> list[Effect]:
+        """The effects that give something away, such as the solution of open work."""
+        return [effect for effect in self.effects if effect.kind.is_secret]
+
+    @property
     def reveals_secret(self) -> bool:
-        return bool(self.unapproved_files or self.effect(SHOWS_SOLUTION))
+        return bool(self.unapproved_files or self.secrets)
+
+    @property
+    def is_late(self) -> bool:
+        return any(effect.kind.is_lateness for effect in self.effects)
 
     @property
     def safe_digest(self) -> int:
         """The digest that an ordinary confirmation sends. It agrees to no secret."""
-        early = {each.digest for each in self.effects if each.reason == SHOWS_SOLUTION}
-        return digest_of(self.digests - early)
+        return digest_of(self.digests - {secret.digest for secret in self.secrets})
 
     @property
     def digest_anyway(self) -> int:
@@ -89,8 +99,17 @@ class Preview:
             doubtful_files=tuple(dict.fromkeys(each for part in parts for each in part.doubtful_files)),
         )
 
-    def effect(self, reason: str) -> Effect | None:
-        return next((each for each in self.effects if each.reason == reason), None)
+    def effect[V](self, value_class: type[V]) -> V | None:
+        """Returns the value of the first effect of this class, such as ForTeam."""
+        return next(iter(self.values_of(value_class)), None)
+
+    def values_of[V](self, value_class: type[V]) -> list[V]:
+        """Returns the values of all effects of this class."""
+        return [effect.value for effect in self.effects if isinstance(effect.value, value_class)]
+
+    def effects_of(self, *value_classes: type) -> list[Effect]:
+        """Returns the effects of these classes, with their sentences and digests."""
+        return [effect for effect in self.effects if isinstance(effect.value, value_classes)]
 
 
 class EffectsChanged(Exception):
@@ -174,7 +193,7 @@ def several_writes() -> Iterator[None]:
     if (consent := CONSENT.get()) is not None:
         if preview.unapproved_files and not consent.approve_files_of(preview):
             raise EffectsChanged(preview)
-        needs_yes = preview.scores or preview.effect(SHOWS_SOLUTION)
+        needs_yes = preview.scores or preview.secrets
         if needs_yes if consent.digest is None else preview.digest != consent.digest:
             raise EffectsChanged(preview)
         consent.effects = preview.digests

@@ -16,6 +16,7 @@ from lms_cluster.classroom.deadlines.section_dues import section_dues
 from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.quiz_content.quiz_order import answered_in_other_units
 from lms_cluster.classroom.quiz_content.quiz_questions import quizzes_of
+from lms_cluster.classroom.rules_versions import TEAMMATES_VERSION
 from lms_cluster.classroom.section_members import SectionNames
 from lms_cluster.classroom.submissions.submissions import attempt_count
 from lms_cluster.classroom.teams.team_submissions import joined_members, team_of
@@ -53,8 +54,10 @@ def _withdraw_assignment_effects(
 @effects_of("grant_extension")
 def _grant_extension_effects(data: lms.NewExtension, context: ApplyContext) -> Iterator[Effect]:
     assignment, student = existing_assignment(data.assignment_id), existing_student(data.student).username
-    students = extended_students(assignment, student, instant_ms(data.due) or 0)
+    due_ms = instant_ms(data.due) or 0
+    students = extended_students(assignment, student, due_ms)
     yield from team_effects(students)
+    yield from later_date_effects(assignment, students, due_ms, context)
     yield from _replaced_dates(assignment, students, data.due)
 
 
@@ -62,7 +65,7 @@ def _grant_extension_effects(data: lms.NewExtension, context: ApplyContext) -> I
 def _grant_extensions_effects(data: lms.NewExtensionList, context: ApplyContext) -> Iterator[Effect]:
     assignment = existing_assignment(data.assignment_id)
     students = students_to_extend(assignment, data)
-    yield Effect("EXTENDS_FOR", students, count=len(students))
+    yield Effect("EXTENDS_FOR", students, count=len(students)).with_values(students=students)
     is_revoked = instant_ms(data.due) == assignment.due_ms
     dates = extended_dates([assignment.number])
     for student in students if is_revoked else ():
@@ -99,6 +102,18 @@ def extended_students(assignment: Assignment, student: str, due_ms: int) -> list
 def team_effects(students: Sequence[str]) -> Iterator[Effect]:
     if len(students) > 1:
         yield Effect("FOR_TEAM", students=students)
+
+
+def later_date_effects(
+    assignment: Assignment, extended: Sequence[str], due_ms: int, context: ApplyContext
+) -> Iterator[Effect]:
+    """Names the teammates of the `extended` students who keep a date after `due_ms`."""
+    team = team_of(assignment, extended[0])
+    if team is None or context.version < TEAMMATES_VERSION:
+        return
+    for member in joined_members(team):
+        if member not in extended and (own_ms := due_ms_for(assignment, member)) > due_ms:
+            yield Effect("KEEPS_LATER_DATE", student=member, when=utc(own_ms))
 
 
 def _replaced_dates(assignment: Assignment, students: Sequence[str], new: Timestamp) -> Iterator[Effect]:

@@ -1,6 +1,6 @@
 """A later due date, or another attempt, for a student and their team."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import (
@@ -14,11 +14,11 @@ from lms_cluster.classroom.assignments.assignments import (
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import due_dates, due_ms_for
 from lms_cluster.classroom.events import MailText, declare_event
-from lms_cluster.classroom.names import shown_name
+from lms_cluster.classroom.names import named_people, shown_name
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import INSTRUCTOR
 from lms_cluster.classroom.quiz_content.quiz_questions import quizzes_of
-from lms_cluster.classroom.rules_versions import LATE_HOLD_VERSION, TEAM_RULES_VERSION
+from lms_cluster.classroom.rules_versions import LATE_HOLD_VERSION, TEAM_RULES_VERSION, TEAMMATES_VERSION
 from lms_cluster.classroom.submissions.submissions import attempt_count, can_submit
 from lms_cluster.classroom.teams.team_submissions import joined_members, team_of
 from lms_cluster.classroom.times import timestamp, utc
@@ -64,7 +64,16 @@ def grant_extension(data: lms.NewExtension, context: ApplyContext) -> lms.PostRe
     for extension in extensions:
         id_ = ids.EXTENSION.id(extension.number)
         context.notify(lms.EVENT_KIND_EXTENSION_GRANTED, id_, Audience.PERSON, extension.student_id)
-    return context.accepted(extension_item(extensions[0], shown_name(student), shown_name(context.author)))
+    item = extension_item(extensions[0], shown_name(student), shown_name(context.author))
+    members = [extension.student_id for extension in extensions]
+    return context.accepted(item, teammates=_teammates(student.username, members, context))
+
+
+def _teammates(student: str, members: Sequence[str], context: ApplyContext) -> list[lms.Person]:
+    """Names the other members, for the response."""
+    if context.version < TEAMMATES_VERSION:
+        return []
+    return named_people([member for member in members if member != student])
 
 
 def extended_members(assignment: Assignment, student: str, before_ms: int, new_ms: int) -> Iterator[str]:
@@ -98,14 +107,15 @@ def allow_attempt(data: lms.NewExtraAttempt, context: ApplyContext) -> lms.PostR
         extend_due_date(assignment, student, data.due, context)
     due_ms = due_ms_for(assignment, student.username)
     team = team_of(assignment, student.username)
-    for member in [student.username] if team is None else joined_members(team):
+    members = [student.username] if team is None else joined_members(team)
+    for member in members:
         if data.HasField("due") and due_ms_for(assignment, member) < due_ms:
             extend_due_date(assignment, existing_student(member), timestamp(due_ms), context)
         _allow(assignment, member, context)
         context.notify(lms.EVENT_KIND_ATTEMPT_ALLOWED, id_, Audience.PERSON, member)
     item = assignment_item(assignment, submissions=0)
     item.assignment.extra_attempts.extend(extra_attempts(assignment))
-    return context.accepted(item)
+    return context.accepted(item, teammates=_teammates(student.username, members, context))
 
 
 def _may_be_held(assignment: Assignment, student: str, context: ApplyContext) -> bool:

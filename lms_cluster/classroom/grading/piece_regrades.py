@@ -91,4 +91,5 @@ def release_effect(student: str, score: int, assignment: Assignment, *details: o
         has_passed = passes(score, assignment.maximum, assignment.pass_percent)
         return Effect("RELEASES_PASS" if has_passed else "RELEASES_FAIL", (score, *details), student=student)
     points, most = points_text(score), points_text(assignment.maximum)
-    return Effect("RELEASES_GRADE", *details, student=student, points=points, points_max=most)
+    effect = Effect("RELEASES_GRADE", *details, student=student, points=points, points_max=most)
+    return effect.with_values(score=score, maximum=assignment.maximum)

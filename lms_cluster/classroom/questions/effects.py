@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
-from lms_cluster.classroom.amendments.effects import extended_students, team_effects
+from lms_cluster.classroom.amendments.effects import extended_students, later_date_effects, team_effects
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import due_ms_for
 from lms_cluster.classroom.effect import Effect, effects_of
@@ -27,7 +27,9 @@ def _decide_time_request_effects(data: lms.NewTimeDecision, context: ApplyContex
     due_ms = instant_ms(data.due) or request.requested_due_ms
     current_ms = due_ms_for(request.assignment, query.asker_id)
     if data.grant and due_ms > current_ms:
-        yield from team_effects(extended_students(request.assignment, query.asker_id, due_ms))
+        students = extended_students(request.assignment, query.asker_id, due_ms)
+        yield from team_effects(students)
+        yield from later_date_effects(request.assignment, students, due_ms, context)
     elif data.grant and due_ms < current_ms:
         yield Effect("HAS_TIME", student=query.asker_id, when=utc(current_ms))
 

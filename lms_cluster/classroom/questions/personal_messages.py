@@ -73,17 +73,19 @@ def decide_time_request(data: lms.NewTimeDecision, context: ApplyContext) -> lms
         close_request(thread.number, GRANTED, context.author.username, max(due_ms, own_ms))
     else:
         close_request(thread.number, DECLINED, context.author.username)
-    extensions = []
+    extensions, teammates = [], []
     if data.grant and due_ms > own_ms:
         assignment_id = ids.ASSIGNMENT.id(request.assignment_id)
         new = lms.NewExtension(assignment_id=assignment_id, student=thread.asker_id, due=timestamp(due_ms))
-        extensions.append(grant_extension(new, context).item)
+        granted = grant_extension(new, context)
+        extensions, teammates = [granted.item], list(granted.teammates)
     else:
         id_ = ids.QUERY.id(thread.number)
         context.notify(lms.EVENT_KIND_TIME_REQUEST_DECIDED, id_, Audience.PERSON, thread.asker_id)
     # Administrators read the audit log, and must not learn from it what was decided.
     context.detail = ""
-    return context.accepted(question_item(Thread.get_by_id(thread.number)), items=extensions)
+    item = question_item(Thread.get_by_id(thread.number))
+    return context.accepted(item, items=extensions, teammates=teammates)
 
 
 def undecided_request(thread: Thread) -> TimeRequest:

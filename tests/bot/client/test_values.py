@@ -46,6 +46,7 @@ def filled(message, random):
 def test_the_generated_values_are_current() -> None:
     stored = {each.name: each.read_text("utf-8") for each in generate_values.FOLDER.glob("*.py")}
     assert stored == generate_values.value_modules(), "run `./cluster.sh generate`"
+    assert generate_values.EFFECT_VALUES.read_text("utf-8") == generate_values.effect_values_module()
 
 
 @pytest.mark.parametrize("name", SENT)

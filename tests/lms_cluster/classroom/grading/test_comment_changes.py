@@ -33,7 +33,7 @@ def preview(course: Course, **fields: Any) -> lms.Preview:
 
 def card(course: Course, **fields: Any) -> list[str]:
     texts = [each.text for each in preview(course, **fields).effects if each.listed]
-    return [LISTED[each.reason].format(**each.metadata) for each in texts]
+    return [LISTED[each.reason].sentence.format(**each.metadata) for each in texts]
 
 
 def test_repricing_lists_the_scores_and_students_see_it_only_after_a_release(course: Course) -> None:

@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 
 from protos import lms_pb2 as lms
-from protos.effects import TEXTS_FOR_CLASS
+from protos.effects import KINDS
 from tests import thread_writes
 from tests.lms_cluster.classroom.threads.conftest import STAFF, Forum
 from tests.lms_cluster.course import TUTOR, Course
@@ -74,7 +74,7 @@ def previewed(course: Course, request: dict[str, Any]) -> tuple[list[str], int]:
     preview = course.classroom.preview(
         course.command("grace", preview_effects=True, **request)
     ).accepted.preview
-    shown = [each.text for each in preview.effects if each.text.reason in TEXTS_FOR_CLASS]
+    shown = [each.text for each in preview.effects if KINDS[each.text.reason].quoted_below]
     return [each.metadata["text"] for each in shown], preview.digest
 
 
