@@ -1,11 +1,12 @@
-"""/allowattempt asks for a new due date if the old one has passed."""
+"""What the cards of /extend, /allowattempt and /submit say about dates, attempts and teammates."""
 
 from collections.abc import Awaitable, Callable
-from datetime import timedelta
+from datetime import datetime, timedelta
+from uuid import uuid4
 
 import pytest
 
-from bot.client import AssignmentRules, LmsClient, LmsError, team_change
+from bot.client import AssignmentRules, LmsClient, LmsError, NewName, team_change
 from bot.core.references import plain_titles
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
@@ -68,3 +69,44 @@ async def test_the_card_names_the_team_that_gets_the_attempt(grace: Chat, client
     await client.as_user(grace.token).set_teams("1" * 32, team_change("A1", [["ada", "linus"]], None))
     card = await grace.card("allowattempt", assignment="A1", student="ada")
     assert card.text.plain.startswith("Allow Ada and Linus another attempt at Clocks?")
+
+
+async def join_after_extension(grace: Chat, client: LmsClient, due: datetime) -> None:
+    """Linus gets this date, and then joins Ada's team."""
+    await grace.run("extend", assignment="A1", student="linus", due=due)
+    await client.as_user(grace.token).set_teams("1" * 32, team_change("A1", [["ada", "linus"]], None))
+
+
+async def test_the_card_names_the_teammate_who_keeps_a_later_date(
+    grace: Chat, clock: Clock, client: LmsClient
+) -> None:
+    await join_after_extension(grace, client, clock() + timedelta(days=5))
+    card = await grace.card("extend", assignment="A1", student="ada", due=clock() + timedelta(days=3))
+    assert card.text.plain.startswith("Extend Clocks for Ada?")
+    assert "Linus keeps a later date: Sun 8 Nov 2026 13:00 CET" in card.text.plain
+
+
+async def test_a_teammate_who_has_the_date_already_is_not_said_to_be_notified(
+    grace: Chat, clock: Clock, client: LmsClient
+) -> None:
+    due = clock() + timedelta(days=3)
+    await join_after_extension(grace, client, due)
+    reply = await grace.run("extend", assignment="A1", student="ada", due=due)
+    assert "Ada is notified." in reply.text.plain
+    reply = await grace.run("extend", assignment="A1", student="ada", due=due + timedelta(days=1))
+    assert "So do the others in the team: Linus. The team is notified." in reply.text.plain
+
+
+async def test_a_name_that_is_part_of_a_teammates_name_does_not_get_the_work(
+    grace: Chat, chat: Chats, clock: Clock, client: LmsClient
+) -> None:
+    administrator = client.as_user((await chat("root")).token)
+    for username, name in {"ada": "Al King", "linus": "Al King, Jr."}.items():
+        await administrator.post(
+            uuid4().hex, NewName(username=username, new_username=username, display_name=name)
+        )
+    await join_after_extension(grace, client, clock() + timedelta(days=5))
+    await grace.run("allowattempt", assignment="A1", student="linus", due=None)
+    clock.pass_by(timedelta(days=3))  # past Ada's cut-off
+    card = await (await chat("linus")).card("submit", assignment="A1", text="Tocks.", files=())
+    assert "Not for Al King, who cannot hand in any more" in card.text.plain
