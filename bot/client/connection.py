@@ -13,7 +13,6 @@ import time
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping
 from contextlib import (
     AbstractAsyncContextManager,
-    AbstractContextManager,
     AsyncExitStack,
     asynccontextmanager,
 )
@@ -37,7 +36,6 @@ from bot.client.long_work import LONG_WORK
 from bot.client.memory_budget import MemoryBudget
 from bot.client.node_versions import NODES_OUTDATED, NodesOutdated, NodeVersions
 from bot.client.private_threads import thread_in
-from bot.client.read_ahead import READ_AHEAD, ReadAhead
 from bot.client.reads import note_reads, note_write
 from bot.client.types import (
     VALUES,
@@ -51,13 +49,13 @@ from bot.client.types import (
     translation,
 )
 from bot.client.values import Filter, Readable, TestRun
-from bot.core.context import FIRST_SENT, MADE_AT, PAST_TERM, SECTIONS, SHARED_READS, WORK_TIMES, using
+from bot.core.call_options import Caller, CallOptions, PressTimes
+from bot.core.context import PAST_TERM, SECTIONS, SHARED_READS, using
 from bot.core.errors import LmsError
 from bot.core.i18n import N_, _
 from bot.core.messages import Role
 from bot.core.previews.effect_values import Person
 from bot.core.previews.effects import CONSENT, Consent, EffectsChanged, Preview, report
-from bot.core.previews.findings import SENT_WITH
 from bot.core.previews.rehearsal import REHEARSING, EndOfRehearsal
 from bot.core.previews.score_changes import ScoreChanges, collect
 from bot.core.previews.write_reports import WriteReport, collect_write
@@ -466,11 +464,12 @@ def exhausted(maybe_saved: bool) -> LmsError:
     return LmsError("UNAVAILABLE", NO_QUORUM, "No quorum of the course servers answered; nothing was saved.")
 
 
-class Calls:
+class Calls(Caller):
     """The base of LmsClient: reads one item or a list, and writes."""
 
     def __init__(self, nodes: Mapping[str, str], certificate: Certificate | None = None) -> None:
         self._nodes = Nodes(nodes, Random(), certificate)  # noqa: S311 -- load balancing and jitter, no secrets
+        self.options = CallOptions()
         self._token = ""
         self._previews = False
         self._post_headers: tuple[tuple[str, str], ...] = ()
@@ -485,6 +484,11 @@ class Calls:
         signed_in = copy.copy(self)
         signed_in._token = token
         return signed_in
+
+    def with_options(self, options: CallOptions) -> Self:
+        client = copy.copy(self)
+        client.options = options
+        return client
 
     @property
     def previewing(self) -> Self:
@@ -532,17 +536,6 @@ class Calls:
         response = await self._post(post_request(request_id, new))
         return receipt(response, _result_in(response, field))
 
-    def reading_ahead(self, *wanted: tuple[type[Readable], str]) -> AbstractContextManager[object]:
-        """Each post in the block also reads these items, or for an empty id the first page of `get_all`.
-        Asking for them after the post then needs no call. At most two."""
-        requests = [
-            lms_pb2.GetRequest(kind=KINDS[kind.__name__], id=id_)
-            if id_
-            else _list_request(KINDS[kind.__name__], message_with(lms_pb2.Filter))
-            for kind, id_ in wanted
-        ]
-        return using(READ_AHEAD, ReadAhead(self._token, requests))
-
     def already_read[V: Readable](self, kind: type[V], id_: str) -> V | None:
         """Returns the item if it has come with the last post of `reading_ahead`."""
         response = self._read_ahead(lms_pb2.GetRequest(kind=KINDS[kind.__name__], id=id_))
@@ -552,8 +545,18 @@ class Calls:
         return item_of(kind, response.items[0])
 
     def _read_ahead(self, request: lms_pb2.GetRequest) -> lms_pb2.GetResponse | None:
-        ahead = READ_AHEAD.get()
-        return ahead.response_to(request) if ahead and ahead.token == self._token else None
+        ahead = self.options.read_ahead
+        return ahead.responses.get(self._key_of(request)) if ahead else None
+
+    def _key_of(self, request: lms_pb2.GetRequest) -> tuple[str, bytes]:
+        """Returns the key under which the response is kept. Another session must not get it."""
+        return self._token, request.SerializeToString()
+
+    def _request_for(self, kind: type, id_: str) -> lms_pb2.GetRequest:
+        """Returns the request for one item, or for an empty id that for the first page of the list."""
+        if id_:
+            return lms_pb2.GetRequest(kind=KINDS[kind.__name__], id=id_)
+        return _list_request(KINDS[kind.__name__], message_with(lms_pb2.Filter))
 
     async def get[V: Readable](self, kind: type[V], id_: str) -> V:
         """Raises LmsError NOT_FOUND if the user can read no such item."""
@@ -600,7 +603,7 @@ class Calls:
     async def _get(
         self, request: lms_pb2.GetRequest, try_seconds: float | None = None
     ) -> lms_pb2.GetResponse:
-        shared, key = SHARED_READS.get(), (self._token, request.SerializeToString())
+        shared, key = SHARED_READS.get(), self._key_of(request)
         response: lms_pb2.GetResponse | None = shared.get(key) if shared else None
         response = response or self._read_ahead(request)
         if response is None:
@@ -710,7 +713,7 @@ class Calls:
         self, request: lms_pb2.PostRequest, consent: Consent, try_seconds: float | None
     ) -> lms_pb2.PostResponse:
         _forget_reads()
-        if first_sent := FIRST_SENT.get():
+        if first_sent := self.options.times.first_sent:
             request.first_sent.FromSeconds(int(first_sent))
         if consent.only_time:
             request.submission.only_time = True
@@ -728,7 +731,7 @@ class Calls:
             approved_files=sorted(consent.approved_files),
         )
         sent.MergeFrom(request)
-        _add_time_of_press(sent)
+        _add_time_of_press(sent, self.options.times)
         return await self._send(sent, try_seconds)
 
     async def _preview(self, request: lms_pb2.PostRequest, try_seconds: float | None) -> lms_pb2.PostResponse:
@@ -741,7 +744,7 @@ class Calls:
     async def _effects(self, request: lms_pb2.PostRequest) -> Preview:
         """The effects without the scores that change, for the cost of a read."""
         request = _asking_for_effects(request)
-        _add_time_of_press(request)
+        _add_time_of_press(request, self.options.times)
         preview = _preview_in(await self._send(request, None))
         if preview.digests:
             _forget_reads()
@@ -749,13 +752,13 @@ class Calls:
         return preview
 
     async def _send(self, request: lms_pb2.PostRequest, try_seconds: float | None) -> lms_pb2.PostResponse:
-        if (ahead := READ_AHEAD.get()) is None or ahead.token != self._token:
-            ahead = ReadAhead(self._token, ())
-        ahead.responses = ()
         del request.then_read[:]
-        request.then_read.extend(ahead.requests)
+        if ahead := self.options.read_ahead:
+            ahead.responses.clear()
+            request.then_read.extend(self._request_for(kind, id_) for kind, id_ in ahead.wanted)
         del request.sent_with[:]
-        request.sent_with.extend(lms_pb2.File(name=each.name, sha256=each.sha256) for each in SENT_WITH.get())
+        for file in self.options.sent_with:
+            request.sent_with.add(name=file.name, sha256=file.sha256)
         with using(REHEARSING, False):
             response = await self._call(
                 lambda stub: stub.Post,
@@ -764,7 +767,8 @@ class Calls:
                 self._bearer + self._post_headers,
                 writes=not (request.preview or request.preview_effects),
             )
-        ahead.responses = response.read
+        if ahead:
+            ahead.responses.update(zip(map(self._key_of, request.then_read), response.read, strict=False))
         if not (request.preview or request.preview_effects):
             note_write(response.item.id, response.index)
             note_reads([response.item, *response.items], response.index, is_list=False)
@@ -863,12 +867,13 @@ def _asking_for_effects(request: lms_pb2.PostRequest) -> lms_pb2.PostRequest:
     return request
 
 
-def _add_time_of_press(request: lms_pb2.PostRequest) -> None:
-    if request.WhichOneof("data") in _WITH_DEADLINE and (made_at := MADE_AT.get()):
-        request.made_at.FromMilliseconds(int(1000 * made_at))
-    if request.HasField("submission") and (times := WORK_TIMES.get()):
-        request.work_arrived_at.FromMilliseconds(int(1000 * times[0]))
-        request.work_shown_at.FromMilliseconds(int(1000 * times[1]))
+def _add_time_of_press(request: lms_pb2.PostRequest, times: PressTimes) -> None:
+    if request.WhichOneof("data") in _WITH_DEADLINE and times.made_at:
+        request.made_at.FromMilliseconds(int(1000 * times.made_at))
+    if request.HasField("submission") and times.work:
+        arrived_at, shown_at = times.work
+        request.work_arrived_at.FromMilliseconds(int(1000 * arrived_at))
+        request.work_shown_at.FromMilliseconds(int(1000 * shown_at))
 
 
 def _preview_in(response: lms_pb2.PostResponse) -> Preview:

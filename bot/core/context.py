@@ -5,19 +5,9 @@ from contextlib import contextmanager
 from contextvars import ContextVar
 from typing import Any
 
-FIRST_SENT: ContextVar[float] = ContextVar("first_sent", default=0.0)
-"""While a command runs again with the same request: when that was first sent, in seconds since the epoch.
-Otherwise 0."""
-
 SHARED_READS: ContextVar[dict[object, Any] | None] = ContextVar("shared_reads", default=None)
 """The responses to the reads for one message, until a command runs or anything is posted. The reading of a
 sentence, the checks of arguments and the card often need the same items."""
-
-MADE_AT: ContextVar[float] = ContextVar("made_at", default=0.0)
-"""While a command runs: when the user made the request (Timing.made_at)."""
-
-WORK_TIMES: ContextVar[tuple[float, float] | None] = ContextVar("work_times", default=None)
-"""While a draft is previewed or handed in: when its last part arrived, and when its card was first shown."""
 
 PAST_TERM: ContextVar[int] = ContextVar("past_term", default=0)
 """The number of the past term that lists show; 0 for the current one."""

@@ -10,7 +10,6 @@ from bot.adapters.transcript import shown
 from bot.core.bad_values import BadValue
 from bot.core.chat_state import Session
 from bot.core.command import Command
-from bot.core.context import FIRST_SENT
 from bot.core.declarations.arg_kinds import FilesArg, LinkCodeArg, PasswordArg, TextArg
 from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.collecting import DraftCollector
@@ -125,10 +124,10 @@ class Classroom:
     """Raised by the next calls, first to last, before they act."""
 
     first_sent: list[float] = field(default_factory=list)
-    """FIRST_SENT in each call."""
+    """PressTimes.first_sent in each call."""
 
     def act(self, conversation: RunningChat, what: str) -> Reply:
-        self.first_sent.append(FIRST_SENT.get())
+        self.first_sent.append(conversation.options.times.first_sent)
         if self.failures:
             raise self.failures.pop(0)
         if (conversation.request_id, what) not in self.acts:

@@ -8,7 +8,7 @@ from datetime import UTC, datetime, timedelta
 import pytest
 
 from bot.client import Announcement, Answer, LmsError, NewAnnouncement
-from bot.core.context import FIRST_SENT
+from bot.core.call_options import PressTimes
 from lms_cluster.tutor_client.client import TutorUnavailable
 from protos import lms_pb2
 from protos.tutor_pb2 import Passage
@@ -49,15 +49,13 @@ async def test_a_button_cannot_repeat_a_request_whose_outcome_is_forgotten(
     async with seated(lambda: now) as classroom:
         grace = await sign_in(classroom.client, "grace")
         await classroom.client.as_user(grace).post("announcement", NewAnnouncement(text="Once."))
-        FIRST_SENT.set(NOON.timestamp())
-        await classroom.client.as_user(grace).post("announcement", NewAnnouncement(text="Once."))
+        repeating = classroom.client.as_user(grace).with_times(PressTimes(first_sent=NOON.timestamp()))
+        await repeating.post("announcement", NewAnnouncement(text="Once."))
         for number in range(5):
             now += timedelta(days=1)
-            FIRST_SENT.set(0.0)
             await classroom.client.as_user(grace).post(f"news of day {number}", NewAnnouncement(text="News."))
-        FIRST_SENT.set(NOON.timestamp())
         with pytest.raises(LmsError, match="too old to repeat safely") as refused:
-            await classroom.client.as_user(grace).post("announcement", NewAnnouncement(text="Once."))
+            await repeating.post("announcement", NewAnnouncement(text="Once."))
         assert refused.value.reason == "REQUEST_TOO_OLD"
 
 

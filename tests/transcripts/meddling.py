@@ -9,7 +9,7 @@ from typing import Any, cast
 
 from bot.adapters.transcript_player import TranscriptFailed
 from bot.client import AssignmentRules, LatePolicy, LmsClient, LmsError
-from bot.core.context import MADE_AT
+from bot.core.call_options import Caller
 from tests.waiting import eventually
 from tests.world import move_into_the_past, sign_in
 
@@ -19,12 +19,14 @@ _UNKNOWN = LmsError("UNKNOWN", "OUTCOME_UNKNOWN", "The answer was lost.")
 _NO_QUORUM = LmsError("UNAVAILABLE", "NO_QUORUM", "No leader.")
 
 
-class _SignedIn:
-    def __init__(self, method: Callable[[str], Any]) -> None:
-        self._method = method
+class _Derived:
+    """A client with another session or other options."""
+
+    def __init__(self, attribute: Callable[[str], Any]) -> None:
+        self._attribute = attribute
 
     def __getattr__(self, name: str) -> Any:
-        return self._method(name)
+        return self._attribute(name)
 
 
 class Meddling:
@@ -37,20 +39,19 @@ class Meddling:
         self.quorum = True
         """Whether calls get through at all."""
 
-    def as_user(self, token: str) -> Any:
-        return _SignedIn(partial(self._meddled, self._client.as_user(token)))
-
     def __getattr__(self, name: str) -> Any:
         return self._meddled(self._client, name)
 
     def _meddled(self, client: LmsClient, name: str) -> Any:
         method = getattr(client, name)
+        if name == "as_user" or (inspect.ismethod(method) and name in vars(Caller)):
+            return lambda *arguments: _Derived(partial(self._meddled, method(*arguments)))
         if not inspect.iscoroutinefunction(method):
             return method
         writes = "request_id" in inspect.signature(method).parameters
 
         async def call(*arguments: Any, **named: Any) -> Any:
-            is_of_command = bool(MADE_AT.get())  # the notifier's calls run at the same time
+            is_of_command = bool(client.options.times.made_at)  # the notifier's calls run at the same time
             if self._broken and is_of_command:
                 self._broken = False
                 raise LmsError("INTERNAL", "", "broken by the transcript")

@@ -63,7 +63,6 @@ from bot.core.files.file_content import for_screening
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, FileRef, OutgoingFile, Reply, Role
 from bot.core.previews.effects import Preview, report, several_writes
-from bot.core.previews.findings import sent_together
 from bot.core.previews.rehearsal import rehearse
 from bot.core.richtext import Content, italic
 from bot.replies import (
@@ -447,8 +446,7 @@ async def upload(chat: Chat, values: UploadArgs) -> Reply:
         uploads = await planned_uploads(chat, files, values)
         unused = unused_lines(files, [each.content for each in uploads])
         if len(uploads) > 1:
-            with sent_together(files):
-                return await _upload_several(chat, uploads, values, unused)
+            return await _upload_several(chat.sent_together(files), uploads, values, unused)
         return await _upload_one(chat, uploads[0], values, unused)
 
 

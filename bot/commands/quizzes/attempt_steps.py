@@ -24,14 +24,14 @@ async def start_attempt(chat: Chat, quiz_id: str, attempt: int, version: int | N
     may name a time that no longer holds, and the student gets a new one."""
     start = NewQuizStart(assignment_id=quiz_id, attempt=attempt, version=version)
     receipt, change = None, ""
-    with chat.lms.reading_ahead((Assignment, quiz_id), (Quiz, quiz_id)):
-        try:
-            receipt = await chat.lms.post(chat.request_id, start)
-        except LmsError as error:
-            if error.reason not in ANSWERED | CLOSED | {"QUIZ_CHANGED"}:
-                raise
-            change = str(error.message) if error.reason == "QUIZ_CHANGED" else ""
-        assignment, quiz = await chat.lms.get(Assignment, quiz_id), await own_quiz(chat, quiz_id)
+    reading = chat.reading_ahead((Assignment, quiz_id), (Quiz, quiz_id))
+    try:
+        receipt = await reading.lms.post(chat.request_id, start)
+    except LmsError as error:
+        if error.reason not in ANSWERED | CLOSED | {"QUIZ_CHANGED"}:
+            raise
+        change = str(error.message) if error.reason == "QUIZ_CHANGED" else ""
+    assignment, quiz = await reading.lms.get(Assignment, quiz_id), await own_quiz(reading, quiz_id)
     if receipt is None:
         remarks = [change] if change and quiz.needs_start else []
         return await next_reply(chat, assignment, quiz, remarks, again=bool(change))

@@ -16,7 +16,6 @@ from enum import Enum, auto
 
 from bot.chat import Chat
 from bot.client import Quiz
-from bot.core.context import MADE_AT
 from bot.core.declarations.understanding import Sense
 from bot.core.dispatch.distress import ESSAY_CHARACTERS_MIN
 from bot.core.dispatch.plain_messages import VERY_SURE
@@ -77,7 +76,7 @@ async def purpose_of(
 
 
 def _sent_at(chat: Chat) -> float:
-    return MADE_AT.get() or chat.incoming.first_sent_at or chat.calendar.now().timestamp()
+    return chat.options.times.made_at or chat.incoming.first_sent_at or chat.calendar.now().timestamp()
 
 
 async def _is_request(chat: Chat, text: str) -> bool:

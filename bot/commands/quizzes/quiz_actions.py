@@ -20,7 +20,6 @@ from bot.commands.quizzes.quiz_page import NO_CHOICE, FieldAnswer, Kind, deadlin
 from bot.commands.quizzes.text_answers import present_answers
 from bot.content.quiz_formats.typed_answers import parse_answer_number, parse_text, without_backticks
 from bot.core.bad_values import BadValue
-from bot.core.context import MADE_AT, using
 from bot.core.declarations.actions import ActionRefused, Nothing
 from bot.core.declarations.roles import STUDENTS
 from bot.core.i18n import _
@@ -146,9 +145,9 @@ async def hand_in_quiz(chat: Chat, request: HandInQuiz) -> Nothing:
 @router.action("save_answer", STUDENTS, is_field=True)
 async def save_answer(chat: Chat, request: SaveAnswer) -> SavedAnswer:
     words = without_passwords(chat, request.words)
+    entered_at = chat.incoming.delay.entered_at or chat.options.times.made_at
     try:
-        with using(MADE_AT, chat.incoming.delay.entered_at or MADE_AT.get()):
-            saved = await _save(chat, replace(request, words=words))
+        saved = await _save(chat.made_at(entered_at), replace(request, words=words))
     except LmsError as error:
         if error.code not in {"FAILED_PRECONDITION", "ABORTED"}:
             raise

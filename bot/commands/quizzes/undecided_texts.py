@@ -23,7 +23,6 @@ from bot.commands.quizzes.text_answers import (
 )
 from bot.content.quiz_formats.display import excerpt
 from bot.core import phrases
-from bot.core.context import MADE_AT, using
 from bot.core.declarations.listeners import KEEPS_TEXT
 from bot.core.declarations.understanding import Reading, Sense
 from bot.core.dispatch.distress import ESSAY_CHARACTERS_MIN, PERSONAL
@@ -134,9 +133,9 @@ async def open_question(chat: Chat, assignments: Sequence[Assignment]) -> str:
 
 async def note_held(chat: Chat, assignments: Sequence[Assignment], text: str) -> None:
     """The note does not say why the core holds the message."""
-    with using(MADE_AT, chat.incoming.sent_at):
-        for _assignment, quiz, shown in await _open_questions(chat, assignments):
-            await _note(chat, quiz, (shown.question, shown.attempt, shown.version), text)
+    chat = chat.made_at(chat.incoming.sent_at)
+    for _assignment, quiz, shown in await _open_questions(chat, assignments):
+        await _note(chat, quiz, (shown.question, shown.attempt, shown.version), text)
 
 
 async def _open_questions(

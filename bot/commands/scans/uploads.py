@@ -16,7 +16,8 @@ from bot.commands.scans import router
 from bot.commands.scans.paper_files import in_worker
 from bot.commands.scans.reading import read_stack
 from bot.core.bad_values import BadValue
-from bot.core.context import FIRST_SENT, PROGRESS_LINE, using
+from bot.core.call_options import PressTimes
+from bot.core.context import PROGRESS_LINE, using
 from bot.core.declarations.actions import Nothing
 from bot.core.declarations.roles import STAFF
 from bot.core.i18n import _
@@ -70,7 +71,7 @@ class _Readings:
         if len(self._tasks) >= WAITING_MAX:
             raise BadValue(_("Too many requests at once. Please try again in a moment."))
         self._known[key] = reading
-        with using(FIRST_SENT, 0.0), using(PROGRESS_LINE, None):
+        with using(PROGRESS_LINE, None):
             self._tasks.append(task := asyncio.create_task(_run(self._tasks[-1:], reading, read)))
         task.add_done_callback(self._tasks.remove)
 
@@ -134,7 +135,8 @@ async def add_stack(chat: Chat, request: StackUpload) -> Nothing:
     if not 0 < pages <= EXAM_PAGES_MAX:
         raise BadValue(_("An exam can have 1 to {max} pages, not {count}.", max=EXAM_PAGES_MAX, count=pages))
     assignment = await chat.lms.get(Assignment, request.assignment)
-    read = partial(read_stack, chat.lms, assignment.id, name, content, pages, blank)
+    lms = chat.lms.with_times(PressTimes())  # the writes of the reading are no repetitions
+    read = partial(read_stack, lms, assignment.id, name, content, pages, blank)
     READINGS.start((chat.token, request.upload), StackReading(assignment.id, name), read)
     return Nothing()
 

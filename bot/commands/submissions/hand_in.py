@@ -24,7 +24,7 @@ from bot.content.files.stamps import ChosenWork, press_of, stamp_for
 from bot.content.files.unreadable_pictures import naming_unreadable, unreadable_pictures, unreadable_warning
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Blocks
-from bot.core.context import MADE_AT, using
+from bot.core.context import using
 from bot.core.declarations.actions import ActionRefused
 from bot.core.declarations.roles import STUDENTS
 from bot.core.dispatch.distress import PERSONAL
@@ -135,8 +135,8 @@ async def work_sheet(chat: Chat, request: OpenSheet) -> WorkSheet:
 async def _sheet(chat: Chat, assignment_id: str, sent_at: datetime | None, kept: str = "") -> WorkSheet:
     """`kept` is the request whose time the nodes kept before. A late part does not replace it, because the
     student may remove that part again."""
-    with chat.lms.reading_ahead((Assignment, assignment_id), (Submission, "")):
-        attempt = await next_attempt(chat, assignment_id, sent_at, has_files=True)
+    reading = chat.reading_ahead((Assignment, assignment_id), (Submission, ""))
+    attempt = await next_attempt(reading, assignment_id, sent_at, has_files=True)
     assignment, preview = attempt.assignment, attempt.preview
     listed = [each.text.with_times(chat.calendar.absolute) for each in preview.effects if each.listed]
     details = Blocks(lines(*attempt.details(), *hand_in_notes(assignment), *listed))
@@ -182,12 +182,13 @@ async def hand_in(chat: Chat, request: HandIn) -> HandedIn:
     try:
         press = await press_of(chat, request.work, request.stamp, files)
         sent_at = sent_earlier.sent_time(press.claimed_at, chat.calendar) if press else None
-        with using(CONSENT, consent), using(MADE_AT, press.at if press else chat.incoming.sent_at):
+        pressed = chat.made_at(press.at if press else chat.incoming.sent_at)
+        with using(CONSENT, consent):
             try:
                 note_id = f"{chat.request_id}-time"
-                receipt = await hand_in_work(chat, work.assignment, text, files, sent_at, note_id=note_id)
+                receipt = await hand_in_work(pressed, work.assignment, text, files, sent_at, note_id=note_id)
             except EffectsChanged:
-                card = (await _sheet(chat, work.assignment, sent_at, request.refused)).card
+                card = (await _sheet(pressed, work.assignment, sent_at, request.refused)).card
                 why = _("Not handed in yet. Check this, and press again.")
                 raise ActionRefused(why, HandedIn(card=card)) from None
     except FileUnavailable as error:

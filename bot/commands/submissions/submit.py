@@ -30,7 +30,6 @@ from bot.core import phrases
 from bot.core.bad_values import BadFiles, BadValue
 from bot.core.blocks import FactPair, facts
 from bot.core.chat_state import Dialog
-from bot.core.context import WORK_TIMES
 from bot.core.dates import Calendar, elapsed
 from bot.core.declarations.arg_kinds import OptionalFiles, TextArg
 from bot.core.declarations.args import Arg, Choice, Words
@@ -208,7 +207,7 @@ async def next_attempt(
         )
     elif preview.pressed_at and assignment.is_late_at(now + _SOON):
         advice = _("You pressed in time. If you confirm this same work within a day, it is not late.")
-    elif assignment.past_due and WORK_TIMES.get() and not preview.effect(HandsInAfterCutoff):
+    elif assignment.past_due and chat.options.times.work and not preview.effect(HandsInAfterCutoff):
         advice = _("Your work arrived in time. Hand it in within a minute, and it is not late.")
     due = chat.calendar.due(assignment.due)
     warning = [bold(_("LATE: it was due {due}", due=due))] if lateness else []

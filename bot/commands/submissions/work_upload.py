@@ -3,19 +3,19 @@
 import asyncio
 from collections.abc import Awaitable, Callable, Sequence
 from contextlib import suppress
+from dataclasses import replace
 from datetime import datetime
-from functools import partial
 from secrets import token_hex
 
 from bot.arguments import assignment_rules
 from bot.chat import Chat
-from bot.client import Assignment, LmsError, Receipt, Submission
+from bot.client import Assignment, LmsClient, LmsError, Receipt, Submission
 from bot.client.connection import NO_QUORUM
 from bot.client.drafts import ending
 from bot.content.files.office_pages import convert_if_idle
 from bot.content.files.photos import ready_work, too_many, with_fewer_photos
 from bot.core.chat_state import Dialog
-from bot.core.context import WORK_TIMES, using
+from bot.core.context import using
 from bot.core.errors import unless_failed
 from bot.core.files.file_content import part_of
 from bot.core.i18n import _
@@ -30,6 +30,9 @@ PATIENCE_SECONDS = 2.0
 
 _CLOSED_REASONS = frozenset({"NOT_OPEN", "CLOSED", "ATTEMPTS_USED"})
 """Errors whose dates are in UTC."""
+
+type _HandIn = Callable[[LmsClient, str], Awaitable[object]]
+"""Posts the work with this client and request id."""
 
 
 async def hand_in_work(
@@ -48,26 +51,32 @@ async def hand_in_work(
     work, consent = await ready_work(chat, files), CONSENT.get() or Consent()
     if why := too_many(files, len(work.files)):
         raise FileUnavailable(why)
-    hand_in = partial(
-        chat.lms.submit,
-        assignment_id=assignment_id,
-        text=text,
-        files=tuple(work.files),
-        sent_at=sent_at,
-        shorter_files=await with_fewer_photos(chat, files) if consent.only_time else [],
-        answer_places=work.answer_places[:ANSWER_PLACES_MAX],
-        draft=ending(draft) if draft else None,
-    )
+    shorter_files = await with_fewer_photos(chat, files) if consent.only_time else []
+
+    async def hand_in(lms: LmsClient, request_id: str, new_file: bytes = b"") -> Receipt[Submission]:
+        return await lms.submit(
+            request_id,
+            assignment_id=assignment_id,
+            text=text,
+            files=tuple(work.files),
+            sent_at=sent_at,
+            shorter_files=shorter_files,
+            answer_places=work.answer_places[:ANSWER_PLACES_MAX],
+            draft=ending(draft) if draft else None,
+            new_file=new_file,
+        )
+
     # A repetition must be the same request, and the nodes can get a draft's files meanwhile.
     uploads, small = (work.uploads, b"") if draft else _without_small_file(work.uploads)
     digests = {each.sha256 for each in work.files}
     is_edited = any(each.is_editable and each.sha256 not in digests for each in files)
+    if is_edited:
+        chat = chat.with_times(replace(chat.options.times, work=None))
+    lms = chat.lms.reading_ahead((Assignment, assignment_id)) if chat.has_history else chat.lms
     try:
-        with using(WORK_TIMES, None if is_edited else WORK_TIMES.get()):
-            await _upload_in_time(chat, uploads, hand_in, note_id)
-            with chat.lms.reading_ahead(*([(Assignment, assignment_id)] if chat.has_history else [])):
-                receipt = await hand_in(chat.request_id, new_file=b"" if consent.only_time else small)
-                chat.saved_work = chat.lms.already_read(Assignment, assignment_id)
+        await _upload_in_time(chat, uploads, hand_in, note_id)
+        receipt = await hand_in(lms, chat.request_id, new_file=b"" if consent.only_time else small)
+        chat.saved_work = lms.already_read(Assignment, assignment_id)
     except LmsError as error:
         if error.reason in _CLOSED_REASONS:
             raise await with_local_dates(chat, assignment_id, error) from error
@@ -90,10 +99,8 @@ async def with_local_dates(chat: Chat, assignment_id: str, error: LmsError) -> L
     return LmsError(error.code, error.reason, reason) if reason else error
 
 
-async def _upload_in_time(
-    chat: Chat, files: Sequence[ReadyFile], hand_in: Callable[[str], Awaitable[object]], note_id: str
-) -> None:
-    """`hand_in` posts the work with a request id. Raises LmsError and FileUnavailable."""
+async def _upload_in_time(chat: Chat, files: Sequence[ReadyFile], hand_in: _HandIn, note_id: str) -> None:
+    """Uploads the files, and has the time noted if that is slow. Raises LmsError and FileUnavailable."""
     if not files:
         return
     consent = CONSENT.get() or Consent()
@@ -101,7 +108,7 @@ async def _upload_in_time(
     try:
         await asyncio.wait([uploading], timeout=PATIENCE_SECONDS)
         if not consent.refused_request and (not uploading.done() or _is_outage(uploading.exception())):
-            consent.refused_request = await _note_time(hand_in, note_id or token_hex(16))
+            consent.refused_request = await _note_time(chat, hand_in, note_id or token_hex(16))
         await uploading
         consent.refused_request = consent.refused_request or note_id  # the nodes ignore an unknown one
     except LmsError as error:
@@ -119,9 +126,9 @@ def _is_outage(error: BaseException | None) -> bool:
     return isinstance(error, LmsError) and error.code == "UNAVAILABLE"
 
 
-async def _note_time(hand_in: Callable[[str], Awaitable[object]], request_id: str) -> str:
+async def _note_time(chat: Chat, hand_in: _HandIn, request_id: str) -> str:
     """Returns the id of the request whose refusal has the time; empty if there is none."""
     consent = Consent(only_time=True)
     with using(CONSENT, consent), suppress(EffectsChanged, LmsError):  # the hand-in reports other refusals
-        await hand_in(request_id)
+        await hand_in(chat.lms, request_id)
     return consent.refused_request

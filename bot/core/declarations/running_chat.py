@@ -2,12 +2,13 @@
 
 import asyncio
 import secrets
-from abc import ABC, abstractmethod
+from abc import abstractmethod
 from collections.abc import AsyncGenerator, Awaitable, Callable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from typing import Any, Protocol, Self
 
+from bot.core.call_options import Caller, CallOptions
 from bot.core.chat_state import Account, ChatState, Dialog, Practice, Prompt, Session, Settings, set_locale
 from bot.core.dates import Calendar
 from bot.core.declarations.sign_in_ways import PASSWORDS_AND_LINKS, SignInWays
@@ -38,6 +39,8 @@ class Client(Protocol):
     """All that the core knows of the classroom's client."""
 
     def as_user(self, token: str) -> Self: ...
+
+    def with_options(self, options: CallOptions) -> Self: ...
 
     def read(self, file: StoredFile, /) -> AsyncGenerator[bytes]: ...
 
@@ -76,15 +79,18 @@ class Host:
     """Has the bot's copy of an upload deleted once no dialog needs it."""
 
 
-class RunningChat[Client_co: Client, Registry_co](ABC):
+class RunningChat[Client_co: Client, Registry_co](Caller):
     """A chat while one message is handled. The engine's subclass sends the replies.
 
     The client and the registry of the commands depend on this module, so their types are parameters.
     `bot.chat.Chat` has both."""
 
+    __slots__ = ("options",)  # outside of __dict__, which `with_options` shares
+
     def __init__(
         self, adapter: Adapter, incoming: Incoming, state: ChatState, host: Host | None = None
     ) -> None:
+        self.options = CallOptions()
         self.adapter = adapter
         self.incoming = incoming
         self.state = state
@@ -147,7 +153,15 @@ class RunningChat[Client_co: Client, Registry_co](ABC):
     @property
     def client(self) -> Client_co:
         """The classroom, for calls without a session or with another one."""
-        return self.services.client
+        return self.services.client.with_options(self.options)
+
+    def with_options(self, options: CallOptions) -> Self:
+        """Returns a view of this chat whose calls have other options. Everything else is shared, so a change
+        of the view's state is one of this chat."""
+        view = object.__new__(type(self))
+        view.__dict__ = self.__dict__
+        view.options = options
+        return view
 
     @property
     def calendar(self) -> Calendar:

@@ -10,9 +10,10 @@ from dataclasses import replace
 from hashlib import sha256
 
 from bot.core.bad_values import BadValue
+from bot.core.call_options import PressTimes
 from bot.core.chat_state import Batch, Dialog
 from bot.core.command import Command
-from bot.core.context import FIRST_SENT, MADE_AT, SHARED_READS, using
+from bot.core.context import SHARED_READS
 from bot.core.declarations.arg_kinds import DecidingArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.naming import UnclearName
@@ -161,13 +162,10 @@ class Batches:
 
     async def _run_row(self, command: Command, row: Dialog) -> Reply:
         self._chat.running = row
-        with (
-            using(FIRST_SENT, row.timing.first_sent),
-            using(MADE_AT, self._replies.with_send_times(row).timing.made_at),
-            agreed_to(row.effects or 0),
-            collecting_scores() as changes,
-        ):
-            reply = await command.run(self._chat, steps.values(command, row, {}))
+        made_at = self._replies.with_send_times(row).timing.made_at
+        chat = self._chat.with_times(PressTimes(made_at, row.timing.first_sent))
+        with agreed_to(row.effects or 0), collecting_scores() as changes:
+            reply = await command.run(chat, steps.values(command, row, {}))
         if isinstance(reply, Reply):
             return with_score_changes(reply, changes)
         await self._chat.send(reply)

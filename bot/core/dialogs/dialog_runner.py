@@ -4,9 +4,10 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from bot.core.bad_values import BadFiles, BadValue
+from bot.core.call_options import PressTimes
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
-from bot.core.context import FIRST_SENT, MADE_AT, SHARED_READS, WORK_TIMES, using
+from bot.core.context import SHARED_READS, using
 from bot.core.declarations.arg_kinds import DecidingArg, PasswordArg, SecretArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.confirmation import PREPARED
@@ -282,18 +283,16 @@ class DialogRunner(DialogReplies):
             await self.advance(saved[0], error)
             return
         dialog = steps.with_card_time(dialog, self._now) if dialog.origin else dialog
-        with (
-            using(MADE_AT, dialog.timing.made_at or steps.first_confirmed_at(dialog)),
-            using(WORK_TIMES, steps.work_times(dialog)),
-        ):
-            cards = Cards(self._conversation, self._secrets)
-            drawn = await cards.draw(command, dialog, refusal)
-            if dialog.timing.pressed_at and not refusal:
-                drawn = await cards.keep_time(command, drawn, is_pressed=self._is_confirmation(command))
-            elif dialog.timing.pressed_at and sum(file.photo for file in dialog.files) > 1:
-                # The refusal has noted only the PDF with all photos.
-                kept = await cards.keep_time(command, drawn, is_pressed=True)
-                drawn = replace(drawn, dialog=drawn.dialog.with_timing(refused=kept.dialog.timing.refused))
+        made_at = dialog.timing.made_at or steps.first_confirmed_at(dialog)
+        times = PressTimes(made_at, work=steps.work_times(dialog))
+        cards = Cards(self._conversation.with_times(times), self._secrets)
+        drawn = await cards.draw(command, dialog, refusal)
+        if dialog.timing.pressed_at and not refusal:
+            drawn = await cards.keep_time(command, drawn, is_pressed=self._is_confirmation(command))
+        elif dialog.timing.pressed_at and sum(file.photo for file in dialog.files) > 1:
+            # The refusal has noted only the PDF with all photos.
+            kept = await cards.keep_time(command, drawn, is_pressed=True)
+            drawn = replace(drawn, dialog=drawn.dialog.with_timing(refused=kept.dialog.timing.refused))
         if drawn.rejected and (arg := self._question_before(command, drawn)):
             await self._ask_before_card(command, dialog, arg, error, drawn.rejected.message)
         elif dialog.batch and drawn.card is not None:
@@ -341,15 +340,13 @@ class DialogRunner(DialogReplies):
         consent = Consent(
             dialog.effects, keeps_scores=is_staff, refused_request=steps.refused_request(dialog)
         )
+        made_at = self.with_send_times(dialog).timing.made_at
+        chat = self._conversation.with_times(
+            PressTimes(made_at, dialog.timing.first_sent, steps.work_times(dialog))
+        )
         try:
-            with (
-                using(FIRST_SENT, dialog.timing.first_sent),
-                using(MADE_AT, self.with_send_times(dialog).timing.made_at),
-                using(WORK_TIMES, steps.work_times(dialog)),
-                using(CONSENT, consent),
-                collecting_scores() as changes,
-            ):
-                reply = await command.run(self._conversation, values)
+            with using(CONSENT, consent), collecting_scores() as changes:
+                reply = await command.run(chat, values)
         except EffectsChanged as changed:
             await self.advance(
                 steps.after_refusal(self._with_press(dialog)),

@@ -18,8 +18,10 @@ REHEARSING: ContextVar[bool] = ContextVar("rehearsing", default=False)
 _READING = frozenset(
     {"lms", "client", "calendar", "registry", "incoming", "request_id", "settings", "ways", "expected"}
     | {"token", "username", "role", "roles", "signed_in", "began_plainly", "has_history"}
-    | {"hides_names", "streams_files"}
+    | {"hides_names", "streams_files", "options"}
 )
+_VIEWS = frozenset({"with_times", "made_at", "sent_together", "reading_ahead"})
+"""The methods that return the chat with other options."""
 
 
 class EndOfRehearsal(BaseException):
@@ -35,6 +37,8 @@ class ReadOnlyChat:
         vars(self)["_chat"] = chat
 
     def __getattr__(self, name: str) -> Any:
+        if name in _VIEWS:
+            return lambda *arguments: ReadOnlyChat(getattr(self._chat, name)(*arguments))
         if name not in _READING:
             raise EndOfRehearsal
         return getattr(self._chat, name)

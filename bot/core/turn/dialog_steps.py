@@ -334,7 +334,7 @@ def with_card_time(dialog: Dialog, now: float) -> Dialog:
 
 
 def work_times(dialog: Dialog) -> tuple[float, float] | None:
-    """The value of WORK_TIMES."""
+    """Returns when the last part of a draft arrived, and when its card was first shown."""
     arrived_at = sent_at(dialog) if dialog.origin else 0.0
     return (arrived_at, max(arrived_at, dialog.timing.shown_at)) if arrived_at else None
 

@@ -9,7 +9,6 @@ from dataclasses import replace
 from bot.core.chat_state import (
     Dialog,
 )
-from bot.core.context import MADE_AT
 from bot.core.declarations.running_chat import AnyChat
 from bot.core.i18n import AnyText
 from bot.core.messages import (
@@ -38,7 +37,7 @@ def choices(chat: AnyChat, labels: Mapping[str, str], words: Mapping[str, str]) 
     label as `prepared` input. The request keeps the time of this message. A call that is appended to a
     button's data runs instead when the words are no longer kept."""
     offer = steps.instead_of(_running(chat), _running(chat).command, {**_running(chat).words, **words})
-    _keep(chat, offer.with_timing(made_at=MADE_AT.get()))
+    _keep(chat, offer.with_timing(made_at=chat.options.times.made_at))
     return [Button(label, f"repeat:{steps.tag(offer)}:{key}") for key, label in labels.items()]
 
 

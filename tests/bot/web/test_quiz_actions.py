@@ -3,12 +3,12 @@
 import asyncio
 import json
 import time
+from functools import partial
 
 import pytest
 
 from bot.adapters.web import action_routes
 from bot.client import LmsError, NewQuizAnswer, Quiz, Submission
-from bot.core.context import MADE_AT
 from protos.limits import QUIZ_CHOICES_MAX, QUIZ_POOL_MAX, QUIZ_QUESTIONS_MAX
 from tests.bot.client.intercepting import intercept
 from tests.bot.quiz_formats.exams import pool
@@ -59,8 +59,8 @@ async def test_a_page_dates_an_answer_back_only_by_seconds_and_by_an_outage(room
     ada, _page = await opened(room)
     made: list[float] = []
 
-    async def refuse(*_arguments: object, **_options: object) -> None:
-        made.append(MADE_AT.get())
+    async def refuse(post: partial[object]) -> None:
+        made.append(post.args[0].options.times.made_at)
         room.ahead_seconds += 20
         if hangs and len(made) == 1:
             await asyncio.Future()

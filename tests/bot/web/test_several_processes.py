@@ -18,7 +18,6 @@ from bot.adapters.web import retention
 from bot.adapters.web.limits import DAY_SECONDS
 from bot.client import Admission, LmsClient, LmsError, NewAnnouncement, NewInvitation, Submission
 from bot.client.connection import exhausted
-from bot.core.context import MADE_AT
 from bot.state import attempts
 from bot.state.standby import keeper
 from lms_cluster.api.limits import Deadline
@@ -526,9 +525,9 @@ async def test_a_press_includes_what_its_own_tab_has_sent_before_it(room: Room, 
 async def test_a_press_behind_a_note_counts_from_the_tap(room: Room, writer: Page, monkeypatch) -> None:
     made_at, submit = [], LmsClient.submit
 
-    async def noted(*args, **options):
-        made_at.append(MADE_AT.get())
-        return await submit(*args, **options)
+    async def noted(lms, *args, **options):
+        made_at.append(lms.options.times.made_at)
+        return await submit(lms, *args, **options)
 
     monkeypatch.setattr(LmsClient, "submit", noted)
     old, request = press_of(writer, "Hand in"), "the-note-of-the-sheet"

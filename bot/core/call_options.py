@@ -1,0 +1,73 @@
+"""What a call to the nodes takes from its client, besides its arguments and the session."""
+
+from abc import ABC, abstractmethod
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, field, replace
+from typing import Any, Protocol, Self
+
+
+class Uploaded(Protocol):
+    @property
+    def name(self) -> str: ...
+
+    @property
+    def sha256(self) -> str: ...
+
+
+@dataclass(frozen=True, slots=True)
+class PressTimes:
+    """When the user made a request, in seconds since the epoch. 0 is unknown."""
+
+    made_at: float = 0.0
+    """The time from which work with a deadline counts."""
+    first_sent: float = 0.0
+    """When a request that is now repeated was first sent. The nodes refuse it if they no longer know the
+    outcomes of that time."""
+    work: tuple[float, float] | None = None
+    """For a draft: when its last part arrived, and when its card was first shown."""
+
+
+@dataclass(frozen=True, slots=True)
+class ReadAhead:
+    """Reads that travel with a post, so that each needs no call and no round of Raft of its own."""
+
+    wanted: Sequence[tuple[type, str]]
+    responses: dict[object, Any] = field(default_factory=dict)
+    """Those that came with the last post. It may have brought none."""
+
+
+@dataclass(frozen=True, slots=True)
+class CallOptions:
+    times: PressTimes = PressTimes()
+    sent_with: tuple[Uploaded, ...] = ()
+    read_ahead: ReadAhead | None = None
+
+
+class Caller(ABC):
+    """A client, or a chat, which gives its options to `chat.lms`.
+
+    Each method returns a caller with other options, and leaves this one as it is. Change the client for one
+    call, and the chat for a function that takes a chat."""
+
+    options: CallOptions
+
+    @abstractmethod
+    def with_options(self, options: CallOptions) -> Self: ...
+
+    def with_times(self, times: PressTimes) -> Self:
+        """Sends these times with each write."""
+        return self.with_options(replace(self.options, times=times))
+
+    def made_at(self, seconds: float) -> Self:
+        """Lets work with a deadline count from this time."""
+        return self.with_times(replace(self.options.times, made_at=seconds))
+
+    def sent_together(self, files: Iterable[Uploaded]) -> Self:
+        """Has the nodes compare the file of each write with these, which become items of their own."""
+        uploaded = tuple(file for file in files if file.sha256)
+        return self.with_options(replace(self.options, sent_with=uploaded))
+
+    def reading_ahead(self, *wanted: tuple[type, str]) -> Self:
+        """Has each post also read these items, or for an empty id the first page of `get_all`. Asking the
+        same caller for them after the post then needs no call. At most two."""
+        return self.with_options(replace(self.options, read_ahead=ReadAhead(wanted)))
