@@ -12,7 +12,6 @@ from bot.client import Section, User
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Search
-from bot.core.context import SECTIONS
 from bot.core.declarations.args import Option
 from bot.core.declarations.confirmation import Card
 from bot.core.declarations.meanings import Meaning, Sort
@@ -21,7 +20,6 @@ from bot.core.messages import BUTTON_BYTES_MAX, Button, Reply, Role
 from bot.core.richtext import lines, rewritten
 from documents.language.name_search import Fit, called, plain_words
 from protos.limits import SECTION_CHARACTERS_MAX, SECTIONS_MAX
-from protos.shared.context_values import ContextValue
 
 
 class InSection(TypedDict):
@@ -106,11 +104,6 @@ async def chosen_sections(chat: Chat, words: str | None) -> tuple[str, ...]:
     return tuple(sorted({find_section(each, names) for each in words.strip(" ,").split(",")}))
 
 
-def only_sections(names: Sequence[str]) -> ContextValue[tuple[str, ...]]:
-    """Lists of students and of their work show only these sections."""
-    return ContextValue(SECTIONS, tuple(names))
-
-
 def keep_section_in_buttons(command: str, unless: tuple[str, ...] = ()) -> None:
     """The command's buttons get the section of their list, unless they have one of these options."""
     _commands_by_section[command] = unless
@@ -132,8 +125,7 @@ def by_section[Args: InSection, Result](
                 return await step(chat, values)
             sections = await chosen_sections(chat, words)
             try:
-                with only_sections(sections):
-                    result = await step(chat, values)
+                result = await step(chat.in_sections(sections), values)
             except BadValue as error:
                 # "Nobody has handed it in" may be true only of these sections.
                 if sections:

@@ -28,7 +28,7 @@ from bot.client.quizzes import QuizCalls, drawn_points, quiz_change
 from bot.client.syllabus import ChangedRules, SyllabusCalls
 from bot.client.sync_records import SyncRecordCalls
 from bot.client.teams import TeamCalls, team_change
-from bot.client.terms import StartedTerm, TermCalls, current_term, new_term
+from bot.client.terms import StartedTerm, TermCalls, new_term
 from bot.client.threads import ThreadCalls
 from bot.client.types import ImportCounts, ListSlice, Receipt, Window
 from bot.client.users import UserCalls

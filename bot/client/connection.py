@@ -50,7 +50,7 @@ from bot.client.types import (
 )
 from bot.client.values import Filter, Readable, TestRun
 from bot.core.call_options import Caller, CallOptions, PressTimes
-from bot.core.context import PAST_TERM, SECTIONS, SHARED_READS, using
+from bot.core.context import SHARED_READS, using
 from bot.core.errors import LmsError
 from bot.core.i18n import N_, _
 from bot.core.messages import Role
@@ -556,7 +556,7 @@ class Calls(Caller):
         """Returns the request for one item, or for an empty id that for the first page of the list."""
         if id_:
             return lms_pb2.GetRequest(kind=KINDS[kind.__name__], id=id_)
-        return _list_request(KINDS[kind.__name__], message_with(lms_pb2.Filter))
+        return self._list_request(KINDS[kind.__name__], message_with(lms_pb2.Filter))
 
     async def get[V: Readable](self, kind: type[V], id_: str) -> V:
         """Raises LmsError NOT_FOUND if the user can read no such item."""
@@ -565,7 +565,7 @@ class Calls(Caller):
     async def get_all[V: Readable](
         self, kind: type[V], *, limit: int | None = None, **wanted: Unpack[Filter]
     ) -> list[V]:
-        """Lists the items of the term and the sections that the chat shows."""
+        """Lists the items of this client's term and sections."""
         return await self._list(kind, KINDS[kind.__name__], message_with(lms_pb2.Filter, **wanted), limit)
 
     async def get_part[V: Readable](
@@ -588,10 +588,10 @@ class Calls(Caller):
     async def get_for[V: Readable](
         self, kind: type[V], students: Iterable[str], **wanted: Unpack[Filter]
     ) -> list[V]:
-        """Lists the items of any number of people, whichever sections the chat shows. The items of one person
+        """Lists the items of any number of people, whatever the client's sections. The items of one person
         are in the order of their ids."""
         names = sorted(set(students))
-        wanted["past_term"] = 0 if wanted.get("with_left") else PAST_TERM.get()
+        wanted["past_term"] = 0 if wanted.get("with_left") else self.options.past_term
         items: dict[str, lms_pb2.Item] = {}
         for first in range(0, len(names), FILTER_PEOPLE_MAX):
             wanted["people"] = names[first : first + FILTER_PEOPLE_MAX]
@@ -639,7 +639,17 @@ class Calls(Caller):
     async def _list[T](
         self, value: type[T], kind: lms_pb2.Kind.ValueType, wanted: lms_pb2.Filter, limit: int | None = None
     ) -> list[T]:
-        return [item_of(value, item) for item in await self._items(_list_request(kind, wanted), limit)]
+        return [item_of(value, item) for item in await self._items(self._list_request(kind, wanted), limit)]
+
+    def _list_request(self, kind: lms_pb2.Kind.ValueType, wanted: lms_pb2.Filter) -> lms_pb2.GetRequest:
+        self._limit_to_shown(wanted, kind)
+        return lms_pb2.GetRequest(kind=kind, filter=wanted, page_size=PAGE_SIZE)
+
+    def _limit_to_shown(self, wanted: lms_pb2.Filter, kind: lms_pb2.Kind.ValueType) -> None:
+        """Limits the filter to this client's term and sections."""
+        wanted.past_term = self.options.past_term or wanted.past_term
+        if kind in _BY_SECTION:
+            wanted.sections[:] = self.options.sections
 
     async def _get_part(
         self,
@@ -649,7 +659,7 @@ class Calls(Caller):
         try_seconds: float | None = None,
     ) -> lms_pb2.GetResponse:
         """Reads the whole part, also if it does not fit into one response."""
-        _limit_to_shown(wanted, kind)
+        self._limit_to_shown(wanted, kind)
         window = lms_pb2.Window(
             skip=part.skip,
             newest_first=part.newest_first,
@@ -887,18 +897,6 @@ def _preview_in(response: lms_pb2.PostResponse) -> Preview:
         _reports_in(response),
         doubtful_files(response.findings),
     )
-
-
-def _list_request(kind: lms_pb2.Kind.ValueType, wanted: lms_pb2.Filter) -> lms_pb2.GetRequest:
-    _limit_to_shown(wanted, kind)
-    return lms_pb2.GetRequest(kind=kind, filter=wanted, page_size=PAGE_SIZE)
-
-
-def _limit_to_shown(wanted: lms_pb2.Filter, kind: lms_pb2.Kind.ValueType) -> None:
-    """Limits the filter to the term and the sections that the chat shows."""
-    wanted.past_term = PAST_TERM.get() or wanted.past_term
-    if kind in _BY_SECTION:
-        wanted.sections[:] = SECTIONS.get()
 
 
 def window_of[T](kind: type[T], response: lms_pb2.GetResponse) -> Window[T]:

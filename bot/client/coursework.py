@@ -28,7 +28,6 @@ from bot.client.values import (
     TestRun,
     TotalQuestion,
 )
-from bot.core.context import SECTIONS
 from bot.core.previews.effects import Preview
 from protos import lms_pb2
 
@@ -81,7 +80,9 @@ def with_rescoring(change: str, method: Rescoring | None) -> str:
 class CourseworkCalls(UploadCalls):
     async def assignments_lacking_zeros(self) -> list[Assignment]:
         """Returns the assignments with missing work that has no grade."""
-        return await self.get_all(Assignment, lacks_zeros=True, sections=SECTIONS.get(), without_counts=True)
+        return await self.get_all(
+            Assignment, lacks_zeros=True, sections=self.options.sections, without_counts=True
+        )
 
     async def assignment_for(self, assignment_id: str, student: str) -> Assignment:
         """For staff: an assignment with the student's dates, attempts and state."""

@@ -7,7 +7,6 @@ from bot.client.connection import Calls, post_request, receipt
 from bot.client.derived import Grade, GradeChange, RubricScore, Statistics
 from bot.client.types import ImportCounts, Receipt, from_message, to_file, to_message
 from bot.client.values import Comment, File
-from bot.core.context import SECTIONS
 from bot.core.previews.effects import Preview
 from protos import lms_pb2
 
@@ -180,8 +179,8 @@ class GradingCalls(Calls):
         return await self._write(Grade, request_id, new, "exact_grade")
 
     async def release(self, request_id: str, assignment_id: str) -> Receipt[int]:
-        """Releases the drafts of the sections that the chat shows, and returns their number."""
-        new = lms_pb2.NewRelease(assignment_id=assignment_id, sections=SECTIONS.get())
+        """Releases the drafts of this client's sections, and returns their number."""
+        new = lms_pb2.NewRelease(assignment_id=assignment_id, sections=self.options.sections)
         response = await self._post(post_request(request_id, new))
         return receipt(response, response.released)
 
@@ -194,7 +193,7 @@ class GradingCalls(Calls):
         return await self._effects(lms_pb2.PostRequest(team_grade=new))
 
     async def effects_of_release(self, assignment_id: str) -> Preview:
-        new = lms_pb2.NewRelease(assignment_id=assignment_id, sections=SECTIONS.get())
+        new = lms_pb2.NewRelease(assignment_id=assignment_id, sections=self.options.sections)
         return await self._effects(lms_pb2.PostRequest(release=new))
 
     async def correct_grades(self, request_id: str) -> Receipt[int]:
@@ -237,7 +236,7 @@ class GradingCalls(Calls):
         return _import_receipt(await self._post(request, STAGED_SECONDS))
 
     async def statistics(self, assignment_id: str) -> Statistics:
-        if not SECTIONS.get():
+        if not self.options.sections:
             return await self.get(Statistics, assignment_id)
         return await self.get_only(Statistics, assignment_id=assignment_id)
 

@@ -7,9 +7,7 @@ from datetime import datetime
 from bot.client.connection import Calls, item_of, post_request, receipt
 from bot.client.types import Receipt, from_message, to_text, to_timestamp
 from bot.client.values import Term, TermEffects
-from bot.core.context import PAST_TERM
 from protos import lms_pb2
-from protos.shared.context_values import ContextValue
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,11 +30,6 @@ def new_term(name: str, starts: datetime, ended: str, ended_name: str, weeks: in
             move_weeks=weeks,
         )
     )
-
-
-def current_term() -> ContextValue[int]:
-    """Lists show the current term, even if the chat shows a past one."""
-    return ContextValue(PAST_TERM, 0)
 
 
 class TermCalls(Calls):

@@ -4,7 +4,6 @@ from bot.client.connection import PAGE_SIZE, Calls, item_of
 from bot.client.derived import Thread
 from bot.client.types import message_with
 from bot.client.values import ThreadSelection, TutorPassage
-from bot.core.context import PAST_TERM
 from protos import lms_pb2 as lms
 
 TUTOR_SECONDS = 10.0
@@ -22,7 +21,11 @@ class ThreadCalls(Calls):
     ) -> list[Thread]:
         """Pinned threads first, then by their newest post. A class thread has only its question."""
         wanted = message_with(
-            lms.Filter, threads=selection, words=words, subject_id=subject_id, past_term=PAST_TERM.get()
+            lms.Filter,
+            threads=selection,
+            words=words,
+            subject_id=subject_id,
+            past_term=self.options.past_term,
         )
         request = lms.GetRequest(kind=lms.KIND_THREAD, filter=wanted, page_size=min(limit, PAGE_SIZE))
         return [item_of(Thread, item) for item in await self._items(request, limit)]

@@ -21,7 +21,6 @@ from bot.client.connection import (
     unexpected_answer,
 )
 from bot.client.derived import Session, User
-from bot.client.terms import current_term
 from bot.client.types import ImportCounts, Receipt, from_message, to_message
 from bot.client.values import LinkCode, RosterRow
 from bot.core.errors import LmsError
@@ -95,8 +94,7 @@ class UserCalls(Calls):
         return await self._one(User, lms_pb2.KIND_ACCOUNT, "")
 
     async def users_of_all_terms(self) -> list[User]:
-        with current_term():
-            return await self.get_all(User, with_left=True)
+        return await self.in_current_term().get_all(User, with_left=True)
 
     async def import_roster(
         self,

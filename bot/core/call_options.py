@@ -38,6 +38,10 @@ class ReadAhead:
 
 @dataclass(frozen=True, slots=True)
 class CallOptions:
+    past_term: int = 0
+    """The number of the past term that lists show; 0 for the current one."""
+    sections: tuple[str, ...] = ()
+    """The sections to which lists of students and of their work are limited; empty for the whole class."""
     times: PressTimes = PressTimes()
     sent_with: tuple[Uploaded, ...] = ()
     read_ahead: ReadAhead | None = None
@@ -53,6 +57,19 @@ class Caller(ABC):
 
     @abstractmethod
     def with_options(self, options: CallOptions) -> Self: ...
+
+    def in_term(self, past_term: int) -> Self:
+        """Lists the items of this past term, or for 0 those of the current one."""
+        return self.with_options(replace(self.options, past_term=past_term))
+
+    def in_current_term(self) -> Self:
+        """Lists the items of the current term, even if the chat shows a past one."""
+        return self.in_term(0)
+
+    def in_sections(self, names: Iterable[str]) -> Self:
+        """Limits lists of students and of their work, and releases, to these sections. Without names, they
+        have the whole class."""
+        return self.with_options(replace(self.options, sections=tuple(names)))
 
     def with_times(self, times: PressTimes) -> Self:
         """Sends these times with each write."""

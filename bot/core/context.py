@@ -9,12 +9,6 @@ SHARED_READS: ContextVar[dict[object, Any] | None] = ContextVar("shared_reads", 
 """The responses to the reads for one message, until a command runs or anything is posted. The reading of a
 sentence, the checks of arguments and the card often need the same items."""
 
-PAST_TERM: ContextVar[int] = ContextVar("past_term", default=0)
-"""The number of the past term that lists show; 0 for the current one."""
-
-SECTIONS: ContextVar[tuple[str, ...]] = ContextVar("sections", default=())
-"""The sections to which lists of students and of their work are limited; empty for the whole class."""
-
 PROGRESS_LINE: ContextVar[Callable[[str], None] | None] = ContextVar("progress_line", default=None)
 """Shows a line about a slow upload or slow nodes. Each replaces the last, and an empty one removes it."""
 

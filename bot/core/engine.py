@@ -25,7 +25,7 @@ from bot.core.chat_state import (
     with_notification,
     with_username,
 )
-from bot.core.context import PAST_TERM, SHARED_READS, using
+from bot.core.context import SHARED_READS, using
 from bot.core.declarations.running_chat import Host
 from bot.core.dialogs.dialog_runner import DialogRunner
 from bot.core.dispatch import distress, prompts
@@ -339,12 +339,13 @@ class Engine:
 
     async def _dispatch(self, conversation: ChatConversation, on_reply: str) -> None:
         incoming, before = conversation.incoming, conversation.state
+        conversation = conversation.in_term(before.past_term)
         chat = incoming.chat
         secrets = self._secrets.setdefault(chat, {})
         self._answering[chat] = conversation
         holder = next((each for each in conversation.drafts if each.last_input == input_id(incoming)), None)
         try:
-            with using_locale(before), using(PAST_TERM, before.past_term), using(SHARED_READS, {}):
+            with using_locale(before), using(SHARED_READS, {}):
                 if incoming.absence is not None:
                     await ask_again(conversation, incoming.absence, self._clock())
                 elif holder:  # a bot has died between storing this message and its reply

@@ -7,7 +7,6 @@ from dataclasses import dataclass
 from bot.arguments.kept_lists import KEPT_LISTS
 from bot.chat import Chat
 from bot.core import phrases
-from bot.core.context import PAST_TERM
 from bot.core.declarations.roles import ADMINISTRATORS, INSTRUCTORS, MAY_EXTEND, STAFF
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button
@@ -31,7 +30,7 @@ class Names(Block):
 
 def action_buttons(chat: Chat, usernames: Sequence[str], assignment_id: str = "") -> list[Button]:
     """Each begins a command for exactly these students. `assignment_id` is the list's work, if it has one."""
-    if not usernames or PAST_TERM.get():
+    if not usernames or chat.options.past_term:
         return []
     students = KEPT_LISTS.word_for(chat.username, usernames)
     work = [assignment_id] if assignment_id else []

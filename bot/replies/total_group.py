@@ -9,7 +9,7 @@ from typing import Any, TypedDict
 
 from bot.arguments.total_groups import DOES_NOT_COUNT, find_group, likely_group, open_groups
 from bot.chat import Chat
-from bot.client import Assignment, AssignmentContent, Quiz, current_term
+from bot.client import Assignment, AssignmentContent, Quiz
 from bot.client.coursework import assignment_change
 from bot.core.dates import Calendar
 from bot.core.declarations.arg_kinds import SkippableChoice
@@ -38,8 +38,7 @@ class Chosen:
 
 
 async def group_choices(chat: Chat, values: object = None) -> list[Choice]:
-    with current_term():
-        return [Choice(name, name) for name in open_groups(await chat.lms.grade_weights())]
+    return [Choice(name, name) for name in open_groups(await chat.lms.in_current_term().grade_weights())]
 
 
 async def choices_with_none(chat: Chat, values: object = None) -> list[Choice]:
@@ -72,10 +71,10 @@ def which_group(title: str) -> str:
 
 async def by_title(chat: Chat, title: str | None, *, is_quiz: bool = False) -> str | None:
     """Returns the likely group for graded work with this title, as a `Propose` does."""
-    with current_term():
-        if not title or (weights := await chat.lms.grade_weights()) is None:
-            return ""
-        assignments = await chat.lms.get_all(Assignment, without_counts=True)
+    lms = chat.lms.in_current_term()
+    if not title or (weights := await lms.grade_weights()) is None:
+        return ""
+    assignments = await lms.get_all(Assignment, without_counts=True)
     return likely_group(title, weights, assignments, is_quiz=is_quiz) or None
 
 
@@ -95,8 +94,7 @@ async def choose(chat: Chat, named: str | None, proposal: str | None) -> Chosen:
     """Raises BadArgument."""
     if not named and proposal is None:
         raise BadArgument("group", _("Choose a group, or that it does not count."))
-    with current_term():
-        weights = await chat.lms.grade_weights()
+    weights = await chat.lms.in_current_term().grade_weights()
     words = named or proposal or ""
     name = find_group(words, weights)
     uncounted = bool(weights and words and not name)

@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from bot.arguments import late_penalties
 from bot.chat import Chat
-from bot.client import AssignmentContent, CourseRules, LatePolicy, LmsClient, current_term
+from bot.client import AssignmentContent, CourseRules, LatePolicy, LmsClient
 from bot.core.dates import Calendar
 from bot.core.declarations.args import Arg, Option
 from bot.settings.assignments import ASSIGNMENT_SETTINGS
@@ -18,8 +18,7 @@ _LATE, _MINIMUM = ASSIGNMENT_SETTINGS["late"], ASSIGNMENT_SETTINGS["min"]
 
 
 async def read(lms: LmsClient) -> LatePolicy | None:
-    with current_term():
-        return (await lms.get_only(CourseRules)).late or None
+    return (await lms.in_current_term().get_only(CourseRules)).late or None
 
 
 def applied(

@@ -7,7 +7,7 @@ from typing import Any
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import LmsClient, Receipt, current_term
+from bot.client import LmsClient, Receipt
 from bot.core.bad_values import BadValue
 from bot.core.command import Present
 from bot.core.dates import Calendar
@@ -59,8 +59,7 @@ class SettingGroup:
 
     async def current(self, chat: Chat) -> Any:
         """The record that a write changes, also while the chat shows a past term."""
-        with current_term():
-            return await self.source.read(chat.lms)
+        return await self.source.read(chat.lms.in_current_term())
 
     async def present(self, chat: Chat, values: object) -> Present | None:
         if not self.may_change(chat):

@@ -16,7 +16,6 @@ from bot.client import (
     NewScheduledAnnouncement,
     PublicationState,
     User,
-    current_term,
 )
 from bot.commands.announcements import router
 from bot.commands.assignments.assignments import find_changeable
@@ -25,7 +24,6 @@ from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Listing, Row
-from bot.core.context import SECTIONS
 from bot.core.declarations.arg_kinds import ButtonOption
 from bot.core.declarations.args import Arg
 from bot.core.declarations.confirmation import Confirmation
@@ -171,18 +169,17 @@ class AnnounceArgs(TypedDict):
 
 @by_section("announce")
 async def preview_announcement(chat: Chat, values: AnnounceArgs) -> Reply:
-    sections = SECTIONS.get()
+    sections = chat.options.sections
     if not chat.roles & MAY_ANNOUNCE and not (
         sections and {*sections} <= {*(await chat.lms.account()).sections}
     ):
         raise BadValue(str(LazyText(ERRORS["NOT_OWN_SECTIONS"][1])))
     if values["outstanding"]:
         return await _preview_for_outstanding(chat, values["outstanding"], values)
-    with current_term():
-        students, instructors = [
-            (await chat.lms.get_part(User, ListSlice(0, 1), enabled_role=role.value)).total
-            for role in (Role.STUDENT, Role.INSTRUCTOR)
-        ]
+    students, instructors = [
+        (await chat.lms.in_current_term().get_part(User, ListSlice(0, 1), enabled_role=role.value)).total
+        for role in (Role.STUDENT, Role.INSTRUCTOR)
+    ]
     when = [_("It will be sent {when}.", when=chat.calendar.due(values["at"]))] if values["at"] else []
     if sections:
         question = ngettext(
@@ -210,10 +207,9 @@ async def _preview_for_outstanding(chat: Chat, assignment_id: str, values: Annou
     assignment = await find_changeable(chat, assignment_id)
     if assignment.rules.on_paper or assignment.opens_later:
         raise BadValue(refusal(assignment, chat.calendar))
-    with current_term():
-        missing = await chat.lms.get_all(
-            User, enabled_role="student", without_work=assignment.id, with_zeros=True
-        )
+    missing = await chat.lms.in_current_term().get_all(
+        User, enabled_role="student", without_work=assignment.id, with_zeros=True
+    )
     if not missing:
         raise BadValue(_("Everybody has handed in {assignment}.", assignment=assignment.label))
     return card(
@@ -249,7 +245,7 @@ async def announce(chat: Chat, values: AnnounceArgs) -> Reply:
     without_work = values["outstanding"] or ""
     if values["at"]:
         content = NewAnnouncement(
-            text=values["text"], sections=tuple(SECTIONS.get()), without_work=without_work
+            text=values["text"], sections=tuple(chat.options.sections), without_work=without_work
         )
         return scheduled_card(
             chat,
@@ -259,7 +255,7 @@ async def announce(chat: Chat, values: AnnounceArgs) -> Reply:
         )
     receipt = await chat.lms.post(
         chat.request_id,
-        NewAnnouncement(text=values["text"], sections=SECTIONS.get(), without_work=without_work),
+        NewAnnouncement(text=values["text"], sections=chat.options.sections, without_work=without_work),
     )
     title = _("Sent announcement {item}", item=phrases.item_label(receipt.item.id, receipt.item.text))
     return saved_card(receipt, title, buttons=[_edit_button(receipt.item), menu_button("inbox")])

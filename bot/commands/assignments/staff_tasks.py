@@ -4,14 +4,13 @@ from collections.abc import Awaitable, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from bot.arguments.sections import chosen_sections, only_sections
+from bot.arguments.sections import chosen_sections
 from bot.chat import Chat
 from bot.client import Assignment, Forum, Grade, ListSlice, LmsError, Regrade, Submission, Window
 from bot.commands.assignments import sent_earlier
 from bot.commands.invitations.requests import waiting_requests
 from bot.commands.routing import menu_button
 from bot.core.blocks import Listing, Row
-from bot.core.context import SECTIONS
 from bot.core.declarations.roles import MAY_ASSIGN, MAY_RELEASE
 from bot.core.errors import ignoring
 from bot.core.i18n import _, ngettext
@@ -44,15 +43,17 @@ async def staff_tasks(
 ) -> list[Task]:
     """Returns the tasks that the user may see and do. `assignments` must have been read with their counts.
     `sections` are by default those of an assistant."""
-    lms, one_per_team = chat.lms, ListSlice(0, 1, one_per_team=True)
-    with only_sections(await chosen_sections(chat, None) if sections is None else sections):
-        ungraded = await _count(lms.get_part(Submission, one_per_team, pending=True))
-        held = await _held_tasks(chat)
-        regrades = await regrade_tasks(chat)
-        given = (each for each in assignments if chat.roles & MAY_RELEASE and not each.withdrawn)
-        releases = [_release(each, await drafts_of(chat, each)) for each in given if not each.scores_held]
-        missing = await _missing_work_tasks(chat, assignments) if chat.roles & MAY_RELEASE else []
-    forum = forum or await lms.get_only(Forum)
+    one_per_team = ListSlice(0, 1, one_per_team=True)
+    if sections is None:
+        sections = await chosen_sections(chat, None)
+    limited = chat.in_sections(sections)
+    ungraded = await _count(limited.lms.get_part(Submission, one_per_team, pending=True))
+    held = await _held_tasks(limited)
+    regrades = await regrade_tasks(limited)
+    given = (each for each in assignments if chat.roles & MAY_RELEASE and not each.withdrawn)
+    releases = [_release(each, await drafts_of(limited, each)) for each in given if not each.scores_held]
+    missing = await _missing_work_tasks(limited, assignments) if chat.roles & MAY_RELEASE else []
+    forum = forum or await chat.lms.get_only(Forum)
     questions, requests = forum.unanswered - forum.time_requests, forum.time_requests
     to_grade = ngettext("{count} submission to grade", "{count} submissions to grade", ungraded)
     tasks = [
@@ -114,7 +115,7 @@ async def join_tasks(chat: Chat) -> list[Task]:
 
 async def drafts_of(chat: Chat, assignment: Assignment) -> int:
     """The number of draft grades in the sections that the command is limited to."""
-    if not (assignment.drafts and SECTIONS.get()):
+    if not (assignment.drafts and chat.options.sections):
         return assignment.drafts
     grades = await chat.lms.get_all(Grade, assignment_id=assignment.id)
     # Sorted by submission: a later attempt overwrites an earlier one.

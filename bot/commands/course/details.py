@@ -5,7 +5,7 @@ from typing import TypedDict
 from bot import arguments
 from bot.arguments.time_zones import zone_or_city
 from bot.chat import Chat
-from bot.client import Assignment, NewCourseDetails, current_term
+from bot.client import Assignment, NewCourseDetails
 from bot.commands.routing import menu_button
 from bot.core.command import Present
 from bot.core.declarations.arg_kinds import ButtonOption
@@ -99,8 +99,7 @@ async def _example(chat: Chat, old_zone: str, new_zone: str) -> str:
     """The next deadline on both clocks, or else the present time."""
     now, assignments = chat.calendar.now(), []
     if chat.roles & INSTRUCTORS:
-        with current_term():
-            assignments = await chat.lms.get_all(Assignment)
+        assignments = await chat.lms.in_current_term().get_all(Assignment)
     coming = [each for each in assignments if not (each.withdrawn or each.past_due)]
     first = min(coming, key=lambda each: each.everybodys_due, default=None)
 

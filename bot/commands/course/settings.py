@@ -12,7 +12,6 @@ from bot.commands.course import details, router
 from bot.commands.course.terms import CURRENT, latest_term_name, past_term_named, term_label
 from bot.commands.routing import menu_button
 from bot.core.blocks import Listing, Row
-from bot.core.context import PAST_TERM
 from bot.core.declarations.arg_kinds import CHANGE
 from bot.core.declarations.args import Arg
 from bot.core.declarations.confirmation import Confirmation
@@ -86,7 +85,7 @@ async def setting_lists(chat: Chat) -> dict[str, Listing]:
 
 def limits_of_role(chat: Chat) -> list[str]:
     """Says why settings or their buttons are missing."""
-    if PAST_TERM.get():
+    if chat.options.past_term:
         return [_("The settings of a past term cannot be changed.")]
     if chat.role is Role.ADMINISTRATOR:
         return [_("Instructors set the rules for late work, grades and the forum.")]
@@ -101,7 +100,7 @@ def other_buttons(chat: Chat) -> list[Button]:
 
 
 async def _declared_rows(chat: Chat, group: SettingGroup) -> list[Row]:
-    if PAST_TERM.get() and not group.source.is_per_term:
+    if chat.options.past_term and not group.source.is_per_term:
         return []
     record = await group.source.read(chat.lms)
     rows = []
@@ -116,7 +115,7 @@ async def _declared_rows(chat: Chat, group: SettingGroup) -> list[Row]:
 
 
 def _row(chat: Chat, group: SettingGroup, change: Button, values: Sequence[str]) -> Row:
-    if PAST_TERM.get() or not group.may_change(chat):
+    if chat.options.past_term or not group.may_change(chat):
         return Row(change.label, values)
     return Row(change.label, values, actions=[change], action_label=_("Edit"))
 
@@ -131,8 +130,8 @@ def _detail_rows(chat: Chat) -> list[Row]:
 
 
 async def _term_row(chat: Chat) -> Row:
-    if PAST_TERM.get():
-        shown = await past_term_named(chat, str(PAST_TERM.get()))
+    if chat.options.past_term:
+        shown = await past_term_named(chat, str(chat.options.past_term))
         return Row(_("Term"), [term_label(shown)], actions=[button(_("Current term"), "term", CURRENT)])
     name = await latest_term_name(chat)
     actions = [button(_("Past terms"), "term")] if name else []

@@ -12,7 +12,6 @@ from bot.client import (
     MovedAssignment,
     Term,
     TermEffects,
-    current_term,
     new_term,
 )
 from bot.client.long_work import long_work
@@ -155,8 +154,9 @@ def _dates(chat: Chat, copies: Sequence[MovedAssignment], weeks: int) -> list[Co
 
 async def _section_dates(chat: Chat) -> list[str]:
     """An administrator cannot read the assignments."""
-    with current_term():
-        assignments = await unless_failed(chat.lms.get_all(Assignment, without_counts=True)) or []
+    assignments = (
+        await unless_failed(chat.lms.in_current_term().get_all(Assignment, without_counts=True)) or []
+    )
     note = _("The due dates of sections are not copied, because the sections end with this class.")
     return [note] if any(each.section_dues and not each.withdrawn for each in assignments) else []
 

@@ -6,7 +6,6 @@ from bot.commands.gradebook.grader_statistics import clear_differences, frequent
 from bot.content.quiz_formats.display import question_excerpt
 from bot.core import phrases
 from bot.core.blocks import Table
-from bot.core.context import SECTIONS
 from bot.core.i18n import _, ngettext, percentage, unless_zero
 from bot.core.richtext import Content
 from bot.core.richtext import label as one_line
@@ -97,7 +96,7 @@ async def _right_answers(chat: Chat, assignment: Assignment) -> list[BarChart]:
     if len(figures) > QUESTIONS_SHOWN:
         heading = _("Fewest right answers")
         figures = sorted(figures, key=lambda figure: figure.percent or 0)[:QUESTIONS_SHOWN]
-    return [BarChart(_of_whole_class(heading), figures)] if figures else []
+    return [BarChart(_of_whole_class(chat, heading), figures)] if figures else []
 
 
 async def _failed_tests(chat: Chat, assignment: Assignment) -> list[Table]:
@@ -105,9 +104,9 @@ async def _failed_tests(chat: Chat, assignment: Assignment) -> list[Table]:
     rows = [
         (phrases.shorten(one_line(test.name), 100), count_of(test.failed, test.students)) for test in tests
     ]
-    return [Table((_of_whole_class(_("Most failed tests")), _("Students")), rows)] if rows else []
+    return [Table((_of_whole_class(chat, _("Most failed tests")), _("Students")), rows)] if rows else []
 
 
-def _of_whole_class(heading: str) -> str:
+def _of_whole_class(chat: Chat, heading: str) -> str:
     """The nodes do not count answers and failed tests by section."""
-    return _("{heading} (all sections)", heading=heading) if SECTIONS.get() else heading
+    return _("{heading} (all sections)", heading=heading) if chat.options.sections else heading

@@ -38,7 +38,6 @@ from bot.content.tables.moodle import moodle_advice, tables_without_gaps, whole_
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import SEPARATOR, Badge, Listing, Row, facts, only_in_panel
-from bot.core.context import SECTIONS
 from bot.core.declarations.arg_kinds import ButtonOption
 from bot.core.declarations.args import Arg
 from bot.core.declarations.roles import MAY_ASSIGN, STAFF
@@ -216,7 +215,7 @@ async def _in_the_chat(chat: Chat, page: int | None, words: str) -> Reply:
     )
     reply = card(
         headline,
-        *([] if words or SECTIONS.get() else [summary]),  # It counts the whole class.
+        *([] if words or chat.options.sections else [summary]),  # It counts the whole class.
         *([only_in_panel(_("Open the gradebook"), *scores, buttons=shown.pager)] if document else scores),
         buttons=export_buttons(chat),
         pager=shown.pager,

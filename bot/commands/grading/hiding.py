@@ -12,7 +12,6 @@ from bot.commands.assignments.assignments import find_assignment
 from bot.commands.grading import router
 from bot.commands.routing import menu_button
 from bot.core.bad_values import BadValue
-from bot.core.context import SECTIONS
 from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.roles import MAY_RELEASE
@@ -34,7 +33,7 @@ async def _request(chat: Chat, values: HideArgs) -> tuple[Assignment, NewGradeHi
         work = await chat.lms.get(Submission, item)
         item, students = work.assignment_id, students or [work.student]
     assignment = await find_assignment(chat, item)
-    sections = () if students else SECTIONS.get()
+    sections = () if students else chat.options.sections
     return assignment, NewGradeHiding(assignment_id=assignment.id, students=students, sections=sections)
 
 

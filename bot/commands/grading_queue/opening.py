@@ -4,7 +4,6 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from bot.arguments.piece_scope import part_name
-from bot.arguments.sections import only_sections
 from bot.chat import Chat
 from bot.client import Assignment, LmsError, Piece, PieceKey, Regrade, Submission
 from bot.commands.grading.graded_work import GRADED_WORK
@@ -37,8 +36,8 @@ async def begin(
     if assignment_id:
         wanted = [assignment_id]
     else:
-        with only_sections(sections or ()):
-            wanted = list(dict.fromkeys(each.assignment_id for each in await ungraded_submissions(chat)))
+        ungraded = await ungraded_submissions(chat.in_sections(sections or ()))
+        wanted = list(dict.fromkeys(submission.assignment_id for submission in ungraded))
     if not wanted:
         return card(_("Nothing to grade."), buttons=[menu_button("pending")])
     if len(wanted) > 1 and named_part is None:

@@ -8,7 +8,7 @@ from dataclasses import replace
 from bot import arguments
 from bot.arguments.people import person_name, require_student, student_names, user_label
 from bot.chat import Chat
-from bot.client import Decisions, JoinMatch, JoinRequest, LmsError, Receipt, User, current_term
+from bot.client import Decisions, JoinMatch, JoinRequest, LmsError, Receipt, User
 from bot.commands.invitations import router
 from bot.commands.invitations.requests import (
     CLEAR,
@@ -85,11 +85,11 @@ async def _claim(chat: Chat, values: ApproveArgs) -> tuple[JoinRequest, User] | 
     if not values["request"] or values["request"] == LIST or values["new"] or not values["student"]:
         return None
     request = await _valid_request(chat, values["request"])
-    with current_term():
-        names = await student_names(chat.lms, [values["student"]])
-        # Students of past terms are in no list of the class.
-        names |= {each.username: each.name for each in request.candidates}
-        student = await chat.lms.get(User, require_student(names, values["student"]))
+    lms = chat.lms.in_current_term()
+    names = await student_names(lms, [values["student"]])
+    # Students of past terms are in no list of the class.
+    names |= {each.username: each.name for each in request.candidates}
+    student = await lms.get(User, require_student(names, values["student"]))
     if chat.roles & ASSISTANTS:
         raise BadValue(str(ONLY_NEW_ACCOUNTS))
     if not (student.unused or chat.roles & ADMINISTRATORS):

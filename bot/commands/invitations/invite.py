@@ -5,7 +5,7 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import Admission, Invitation, NewInvitation, User, current_term
+from bot.client import Admission, Invitation, NewInvitation, User
 from bot.commands.invitations import router
 from bot.commands.invitations.join import start_code
 from bot.commands.routing import menu_button
@@ -45,8 +45,7 @@ class InviteArgs(TypedDict):
 async def _present(chat: Chat, values: InviteArgs) -> Present | None:
     if not chat.roles & (INSTRUCTORS | ADMINISTRATORS) or values["action"] == "missing":
         return None
-    with current_term():
-        invitation = await chat.lms.get_first(Invitation)
+    invitation = await chat.lms.in_current_term().get_first(Invitation)
     if invitation is None:
         return Present({"until": "", "approval": ""})
     approval = {Admission.APPROVAL: "yes", Admission.OPEN: "no"}.get(invitation.admission)
@@ -87,10 +86,9 @@ async def _present(chat: Chat, values: InviteArgs) -> Present | None:
 )
 async def invite(chat: Chat, values: InviteArgs) -> Reply:
     action, until, approval = values["action"], values["until"], values["approval"]
-    with current_term():
-        if action == "missing":
-            return await _not_arrived(chat)
-        invitation = await chat.lms.get_first(Invitation)
+    if action == "missing":
+        return await _not_arrived(chat.in_current_term())
+    invitation = await chat.lms.in_current_term().get_first(Invitation)
     if invitation and not invitation.revoked and action is None and until is None and approval is None:
         return _card(chat, invitation)
     receipt = await chat.lms.post(

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from bot.arguments.people import user_label
 from bot.chat import Chat
-from bot.client import JoinMatch, JoinRequest, User, current_term
+from bot.client import JoinMatch, JoinRequest, User
 from bot.commands.invitations.invite import missing_button
 from bot.commands.routing import menu_button
 from bot.content.tables import csv_files
@@ -31,8 +31,7 @@ TYPED_CHARACTERS_MAX = 80
 
 
 async def waiting_requests(chat: Chat) -> list[JoinRequest]:
-    with current_term():
-        return await chat.lms.get_all(JoinRequest)
+    return await chat.lms.in_current_term().get_all(JoinRequest)
 
 
 async def require_request(chat: Chat, id_: str) -> JoinRequest:

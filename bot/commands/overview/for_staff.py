@@ -4,7 +4,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime, timedelta
 
-from bot.arguments.sections import chosen_sections, describe_sections, only_sections
+from bot.arguments.sections import chosen_sections, describe_sections
 from bot.arguments.weeks import week_name
 from bot.chat import Chat
 from bot.client import (
@@ -28,7 +28,6 @@ from bot.commands.questions.personal_threads import thread_button
 from bot.commands.questions.thread_lists import read_waiting
 from bot.commands.routing import menu_button
 from bot.core.blocks import Badge, Listing, Row, Tone
-from bot.core.context import SECTIONS
 from bot.core.dates import elapsed
 from bot.core.declarations.overview import Place, Screen
 from bot.core.declarations.roles import MAY_ANNOUNCE
@@ -71,9 +70,9 @@ async def _teaching(chat: Chat) -> Screen:
     tasks = await staff_tasks(chat, assignments, sections, forum)
     students = (await chat.lms.get_part(Progress, ListSlice(0, 1))).total
     incomplete = [each for each in assignments if each.submissions < students]
-    with only_sections(sections):
-        tasks = [await _opening_directly(chat, each, forum) for each in tasks]
-        outstanding = {each.id: await _outstanding(chat, each) for each in _nearest(chat, incomplete)}
+    limited = chat.in_sections(sections)
+    tasks = [await _opening_directly(limited, each, forum) for each in tasks]
+    outstanding = {each.id: await _outstanding(limited, each) for each in _nearest(limited, incomplete)}
     overdue = (outstanding.get(each.id) for each in assignments if each.past_due)
     has_published = any(each.is_published for each in assignments)
     weeks = await chat.lms.get_all(Week)
@@ -161,7 +160,7 @@ async def _outstanding(chat: Chat, assignment: Assignment) -> Row | None:
     names = name_list(student.name for student in missing.items)
     if others := missing.total - len(missing.items):
         names = _("{names} and {count} more", names=names, count=others)
-    may_write = not assignment.past_term and (chat.roles & MAY_ANNOUNCE or SECTIONS.get())
+    may_write = not assignment.past_term and (chat.roles & MAY_ANNOUNCE or chat.options.sections)
     return Row(
         assignment.label,
         [

@@ -12,7 +12,6 @@ from bot.commands.places.views import Empty, PlaceRequest, PlaceView
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import SEPARATOR, Badge, Cell, Column, Listing, Narrow, Row, Tone
-from bot.core.context import PAST_TERM
 from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.i18n import _
 from bot.core.messages import Button, Role
@@ -107,7 +106,7 @@ async def _by_group(chat: Chat, assignments: Sequence[Assignment]) -> list[Listi
     # Today's class says nothing about that of a past term.
     students = (
         0
-        if PAST_TERM.get()
+        if chat.options.past_term
         else (await chat.lms.get_part(User, ListSlice(0, 1), enabled_role=Role.STUDENT.value)).total
     )
     groups = {group.name: (group.name, group_note(group)) for group in weights.groups} if weights else {}

@@ -16,7 +16,6 @@ from bot.commands.places.offline import can_be_kept
 from bot.commands.places.views import Empty, PlaceRequest, PlaceView, card_view, has_more, name_term
 from bot.commands.routing import menu_button
 from bot.core.blocks import Listing
-from bot.core.context import PAST_TERM
 from bot.core.declarations.roles import MAY_PUBLISH, SIGNED_IN
 from bot.core.i18n import _
 from bot.core.messages import Role
@@ -53,7 +52,7 @@ async def materials(chat: Chat, request: PlaceRequest) -> PlaceView:
     view = replace(view, groups=groups, empty=empty)
     if found and view.buttons:  # An empty page has its own first step.
         view = replace(view, buttons=[adding[0].primary, *adding[1:]])
-    if PAST_TERM.get() or not chat.roles & MAY_PUBLISH:
+    if chat.options.past_term or not chat.roles & MAY_PUBLISH:
         return view
     return replace(view, outline=(await read_outline(chat)).as_table())
 

@@ -7,7 +7,7 @@ from typing import Annotated, Literal
 
 from bot.arguments import item_id
 from bot.arguments.all_assignments import release_all_button
-from bot.arguments.sections import chosen_sections, only_sections, with_section_in_buttons
+from bot.arguments.sections import chosen_sections, with_section_in_buttons
 from bot.chat import Chat
 from bot.client import (
     Assignment,
@@ -77,14 +77,13 @@ class GridView(GridRows):
 async def gradebook(chat: ChatConversation, request: GridRequest) -> GridView:
     applied = await applied_filter(chat, request)
     assignment_id = applied.selection.assignment_id
-    with only_sections(applied.sections):
-        reading = chat.lms.get_only(
-            GradeGrid,
-            assignment_id=assignment_id,
-            selection=applied.selection,
-            grid=GridFilter(row_count=request.row_count),
-        )
-        grid, sections = await asyncio.gather(reading, section_choices(chat, applied.sections))
+    reading = chat.lms.in_sections(applied.sections).get_only(
+        GradeGrid,
+        assignment_id=assignment_id,
+        selection=applied.selection,
+        grid=GridFilter(row_count=request.row_count),
+    )
+    grid, sections = await asyncio.gather(reading, section_choices(chat, applied.sections))
     note_list(grid.students)
     return GridView(
         grid.columns,
@@ -160,34 +159,32 @@ class GridMenu:
 async def gradebook_menu(chat: Chat, request: WhichMenu) -> GridMenu:
     """It counts the work of the whole class, so the page reads it only on request."""
     chosen = await chosen_sections(chat, request.section or None)
-    with only_sections(chosen):
-        if request.menu == "release":
-            waiting = await to_release(chat, await chat.lms.get_all(Assignment))
-            notes = [] if waiting else [_("There are no draft grades.")]
-            if any(each.drafts for each in waiting):
-                notes.append(_("* marks draft grades, which students do not see yet."))
-            buttons = [button(each.label, "release", each.id) for each in waiting]
-            menu = GridMenu(notes, [*(each.primary for each in release_all_button(len(waiting))), *buttons])
-        elif request.menu == "hide":
-            released = [each for each in await chat.lms.get_all(Assignment) if each.released_grades]
-            note = (
-                _("Hidden grades are drafts again.")
-                if released
-                else _("There are no released grades to hide.")
-            )
-            menu = GridMenu([note], [button(each.label, "hidegrades", each.id) for each in released])
-        else:
-            notes, buttons = await open_work(chat)
-            if with_drafts := [
-                each for each in await to_release(chat, await chat.lms.get_all(Assignment)) if each.drafts
-            ]:
-                notes.append(_("Students do not see the draft grades yet, so their totals can differ."))
-                release = release_all_button(len(with_drafts)) or [release_assignment_button(with_drafts[0])]
-                buttons += [each for each in release if each not in buttons and chat.roles & MAY_RELEASE]
-            if await chat.lms.grade_weights():
-                final = _("Final grades need no release: students see the total of their released grades.")
-                notes.append(final)
-            menu = GridMenu(notes, [*export_buttons(chat), *buttons])
+    chat = chat.in_sections(chosen)
+    if request.menu == "release":
+        waiting = await to_release(chat, await chat.lms.get_all(Assignment))
+        notes = [] if waiting else [_("There are no draft grades.")]
+        if any(each.drafts for each in waiting):
+            notes.append(_("* marks draft grades, which students do not see yet."))
+        buttons = [button(each.label, "release", each.id) for each in waiting]
+        menu = GridMenu(notes, [*(each.primary for each in release_all_button(len(waiting))), *buttons])
+    elif request.menu == "hide":
+        released = [each for each in await chat.lms.get_all(Assignment) if each.released_grades]
+        note = (
+            _("Hidden grades are drafts again.") if released else _("There are no released grades to hide.")
+        )
+        menu = GridMenu([note], [button(each.label, "hidegrades", each.id) for each in released])
+    else:
+        notes, buttons = await open_work(chat)
+        if with_drafts := [
+            each for each in await to_release(chat, await chat.lms.get_all(Assignment)) if each.drafts
+        ]:
+            notes.append(_("Students do not see the draft grades yet, so their totals can differ."))
+            release = release_all_button(len(with_drafts)) or [release_assignment_button(with_drafts[0])]
+            buttons += [each for each in release if each not in buttons and chat.roles & MAY_RELEASE]
+        if await chat.lms.grade_weights():
+            final = _("Final grades need no release: students see the total of their released grades.")
+            notes.append(final)
+        menu = GridMenu(notes, [*export_buttons(chat), *buttons])
     return with_section_in_buttons(menu, chosen) if request.section else menu
 
 

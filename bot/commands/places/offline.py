@@ -7,7 +7,6 @@ from datetime import datetime
 from bot.chat import Chat
 from bot.client import Assignment, Grade, Material
 from bot.commands.places import router
-from bot.core.context import PAST_TERM, using
 from bot.core.declarations.roles import SIGNED_IN
 from bot.core.messages import Role
 from documents.addresses import recording_type
@@ -44,10 +43,10 @@ class OfflineSummary:
 
 @router.query("offline_summary", SIGNED_IN)
 async def offline_summary(chat: Chat, request: KeptIds) -> OfflineSummary:
-    with using(PAST_TERM, 0):
-        assignments = await chat.lms.get_all(Assignment, without_counts=True)
-        materials = await chat.lms.get_all(Material) if request.material_ids else []
-        grades = await chat.lms.get_all(Grade) if chat.role is Role.STUDENT else []
+    lms = chat.lms.in_current_term()
+    assignments = await lms.get_all(Assignment, without_counts=True)
+    materials = await lms.get_all(Material) if request.material_ids else []
+    grades = await lms.get_all(Grade) if chat.role is Role.STUDENT else []
     excused = {grade.assignment_id for grade in grades if grade.excused}
     coming = sorted(filter(_has_deadline, assignments), key=lambda assignment: assignment.due)
     return OfflineSummary(

@@ -9,7 +9,6 @@ from typing import Annotated
 from bot import arguments
 from bot.arguments.letter_scales import exact_percent
 from bot.arguments.pass_or_fail import score_or_result
-from bot.arguments.sections import only_sections
 from bot.chat import Chat
 from bot.client import Selection, StudentList, StudentRow
 from bot.commands.places import router
@@ -66,12 +65,12 @@ class StudentTable:
 @router.query("students", STAFF)
 async def students(chat: ChatConversation, request: StudentFilter) -> StudentTable:
     applied = await applied_filter(chat, request)
-    with only_sections(applied.sections):
-        found, sections, buttons = await asyncio.gather(
-            chat.lms.get_only(StudentList, selection=applied.selection),
-            section_choices(chat, applied.sections),
-            class_buttons(chat),
-        )
+    limited = chat.in_sections(applied.sections)
+    found, sections, buttons = await asyncio.gather(
+        limited.lms.get_only(StudentList, selection=applied.selection),
+        section_choices(chat, applied.sections),
+        class_buttons(limited),
+    )
     note_list(found.rows)
     columns, reminder = _columns(found), past_term_reminder(chat)
     namesakes = Counter(student.name for student in found.rows)

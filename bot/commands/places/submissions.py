@@ -39,7 +39,6 @@ from bot.commands.submissions.submissions import (
 from bot.content.files.office_pages import convert_ahead
 from bot.core import phrases
 from bot.core.blocks import SEPARATOR, Badge, Cell, Column, Listing, Tone
-from bot.core.context import PAST_TERM
 from bot.core.declarations.roles import STAFF, STUDENTS
 from bot.core.files.converted_files import AHEAD_MAX
 from bot.core.i18n import _, ngettext
@@ -57,7 +56,7 @@ async def submissions(chat: Chat, request: PlaceRequest) -> PlaceView:
         files = [PlaceFile(work.id, each.sha256, each.name, each.size) for each in work.files]
         back = button(phrases.item_label(work.assignment_id), "assignments", work.assignment_id)
         view = replace(card_view(card, back), files=files, badge=await _state(chat, work))
-        if chat.role is not Role.STUDENT or work.recorded or PAST_TERM.get():
+        if chat.role is not Role.STUDENT or work.recorded or chat.options.past_term:
             return view
         return replace(view, buttons=[*view.buttons, comment_button(work)])
     if chat.role is not Role.INSTRUCTOR:

@@ -7,7 +7,6 @@ from typing import Annotated
 from bot.arguments.sections import (
     chosen_sections,
     listed,
-    only_sections,
     section_option,
     with_section_in_buttons,
 )
@@ -171,8 +170,7 @@ async def in_sections(
 ) -> PlaceView:
     """Limits the list and its buttons to the chosen sections, and offers the others. Raises BadValue."""
     chosen = await chosen_sections(chat, request.section or None)
-    with only_sections(chosen):
-        view = await read(chat, request)
+    view = await read(chat.in_sections(chosen), request)
     if request.section:
         view = with_section_in_buttons(view, chosen)
     if request.part or chat.role is Role.STUDENT:

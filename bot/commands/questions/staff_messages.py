@@ -4,7 +4,7 @@ from dataclasses import replace
 from typing import TypedDict
 
 from bot import arguments
-from bot.arguments.sections import chosen_sections, only_sections
+from bot.arguments.sections import chosen_sections
 from bot.arguments.student_lists import STUDENT_LIST, names_of
 from bot.chat import Chat
 from bot.client import LmsError, NewStaffMessage, User
@@ -33,10 +33,10 @@ async def _outstanding_students(chat: Chat, values: FromOverview) -> str | None:
     """The overview is drawn after most events, so it leaves reading the whole list to its button."""
     if not values["outstanding"]:
         return None
-    with only_sections(await chosen_sections(chat, None)):
-        students = await chat.lms.get_all(
-            User, enabled_role="student", without_work=values["outstanding"], with_zeros=True
-        )
+    lms = chat.lms.in_sections(await chosen_sections(chat, None))
+    students = await lms.get_all(
+        User, enabled_role="student", without_work=values["outstanding"], with_zeros=True
+    )
     return ",".join(student.username for student in students) or None
 
 

@@ -12,11 +12,10 @@ from bot.arguments.sections import (
     find_section,
     handle,
     listed,
-    only_sections,
     sections_called,
 )
 from bot.chat import Chat
-from bot.client import NewSections, Section, User, current_term
+from bot.client import NewSections, Section, User
 from bot.client.long_work import long_work
 from bot.commands.routing import menu_button
 from bot.commands.sections import router
@@ -108,8 +107,7 @@ async def _check_people(chat: Chat, values: SectionsArgs) -> None:
 )
 async def sections(chat: Chat, values: SectionsArgs) -> Reply:
     if any(values[name] for name in _CHANGES):
-        with current_term():
-            return await _change(chat, values)
+        return await _change(chat.in_current_term(), values)
     if values["section"] is None and values["search"]:
         return await _sections_of(chat, values["search"], values["page"])
     if values["section"] is None:
@@ -164,11 +162,11 @@ async def _sections_of(chat: Chat, words: str, page: int | None) -> Reply:
 
 
 async def _members(chat: Chat, name: str, page: int | None, words: str) -> Reply:
-    fetch, section = partial(chat.lms.get_part, User, words=words), f"section={handle(name)}"
-    with only_sections([name]):
-        shown = await read_page(
-            fetch, page, "sections", section, *searched(words), size=MEMBERS_SHOWN, by_family_name=True
-        )
+    fetch = partial(chat.lms.in_sections([name]).get_part, User, words=words)
+    section = f"section={handle(name)}"
+    shown = await read_page(
+        fetch, page, "sections", section, *searched(words), size=MEMBERS_SHOWN, by_family_name=True
+    )
     lists = [menu_button("submissions", section), button(_("Gradebook"), "gradebook", section)]
     return shown.card(
         name,

@@ -26,7 +26,6 @@ from bot.client import (
     Quiz,
     Scheduled,
     Week,
-    current_term,
 )
 from bot.content.autograder.options import OPTIONS
 from bot.content.autograder.packing import ARCHIVE_NAME
@@ -69,8 +68,7 @@ class _Placed:
 
 async def exported_files(lms: LmsClient, calendar: Calendar) -> list[ArchiveMember]:
     """The course file comes first. Raises LmsError."""
-    with current_term():
-        export = await _read_with_retries(lms, calendar)
+    export = await _read_with_retries(lms.in_current_term(), calendar)
     now = calendar.now().astimezone(calendar.zone)
     return [
         ArchiveMember(path, now, file)

@@ -21,7 +21,6 @@ from bot.client import (
     Material,
     Origin,
     Scheduled,
-    current_term,
 )
 from bot.client.long_work import long_work
 from bot.content.course_folder.answers import Answer, Verb
@@ -61,7 +60,8 @@ async def plan_for(
 ) -> Plan:
     """Changes nothing. `asks`: somebody sees the questions before the plan is carried out. Raises BadFiles
     and LmsError."""
-    with current_term(), long_work():
+    lms = lms.in_current_term()
+    with long_work():
         earlier = await _read_earlier(lms, calendar.now())
         contents = await progress.checking(
             folder, partial(read_contents, folder, calendar, earlier, answers, asks=asks)

@@ -6,7 +6,7 @@ from hashlib import sha256
 from bot.core.bad_values import BadValue
 from bot.core.call_options import PressTimes
 from bot.core.chat_state import using_locale
-from bot.core.context import PAST_TERM, SHARED_READS, using
+from bot.core.context import SHARED_READS, using
 from bot.core.declarations.actions import Action, ActionRefused
 from bot.core.dialogs.cards import Cards
 from bot.core.errors import LmsError
@@ -51,10 +51,9 @@ class ActionConversation(ChatConversation):
 
 async def run_action(chat: ChatConversation, call: ActionCall) -> ActionOutcome:
     """Raises LmsError if the session has ended, or the nodes have not decided."""
-    chat = chat.with_times(PressTimes(chat.incoming.sent_at, call.first_sent))
+    chat = chat.in_term(chat.state.past_term).with_times(PressTimes(chat.incoming.sent_at, call.first_sent))
     with (
         using_locale(chat.state),
-        using(PAST_TERM, chat.state.past_term),
         using(SHARED_READS, None if call.action.writes else {}),
         using(CONSENT, Consent(call.effects)),
         collecting_writes() as writes,

@@ -30,7 +30,7 @@ def note_list(items: Sequence[object], read_all: ReadAll | None = None, *, names
 
 
 def _in_this_context(read: ReadAll) -> ReadAll:
-    """The context has the list's sections and term."""
+    """Makes `read` get fresh responses, and none that its message has shared."""
     context = copy_context()
     context.run(SHARED_READS.set, None)
 

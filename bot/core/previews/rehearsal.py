@@ -20,7 +20,9 @@ _READING = frozenset(
     | {"token", "username", "role", "roles", "signed_in", "began_plainly", "has_history"}
     | {"hides_names", "streams_files", "options"}
 )
-_VIEWS = frozenset({"with_times", "made_at", "sent_together", "reading_ahead"})
+_VIEWS = frozenset(
+    {"in_current_term", "in_sections", "with_times", "made_at", "sent_together", "reading_ahead"}
+)
 """The methods that return the chat with other options."""
 
 

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from bot.arguments.further_rows import ALSO, further_rows
 from bot.arguments.kept_lists import KEPT_LISTS
-from bot.arguments.sections import ALL, SECTION, chosen_sections, only_sections
+from bot.arguments.sections import ALL, SECTION, chosen_sections
 from bot.arguments.selection import CONDITIONS, meeting_all, parsed_conditions, selection_of
 from bot.chat import Chat
 from bot.core.bad_values import BadValue
@@ -196,8 +196,8 @@ async def _meeting(chat: Chat, rows: Sequence[Mapping[str, str]], count: int | N
         try:
             together = (row, *further_rows(row.get(ALSO.name)))
             chosen = [await selection_of(chat, parsed_conditions(each)) for each in together]
-            with only_sections(await chosen_sections(chat, row.get(SECTION.name))):
-                students = await meeting_all(chat, chosen)
+            sections = await chosen_sections(chat, row.get(SECTION.name))
+            students = await meeting_all(chat.in_sections(sections), chosen)
         except BadValue, BadArgument:
             return []
         found += (each.username for each in students.rows[:count])

@@ -12,7 +12,7 @@ from bot.client import LmsClient
 from bot.core.bad_values import BadValue
 from bot.core.chat_state import ChatState, Dialog, Session, Settings
 from bot.core.command import Command
-from bot.core.context import PAST_TERM, using
+from bot.core.context import using
 from bot.core.declarations.confirmation import PREPARED, Card, NoCard
 from bot.core.declarations.running_chat import RunningChat, Services
 from bot.core.declarations.understanding import Recent
@@ -101,7 +101,7 @@ class Chat(RunningChat[LmsClient, Registry]):
         async with self._errors_as_shown():
             reply = await self.command(name).run(self, self._complete(name, values))
         if self.state.past_term != term:
-            PAST_TERM.set(self.state.past_term)
+            self.options = replace(self.options, past_term=self.state.past_term)
         if isinstance(reply, StreamedReply):
             async for _ in reply.pieces:
                 pass

@@ -17,7 +17,6 @@ from bot.client import (
     team_change,
 )
 from bot.core.bad_values import BadValue
-from bot.core.context import PAST_TERM
 from bot.core.dates import Calendar
 from bot.core.declarations.confirmation import Card
 from bot.core.i18n import using_time_zone
@@ -131,7 +130,7 @@ async def test_a_past_term_lists_its_own_class_but_changes_go_to_the_current_one
         "new-student", NewUser(username="barbara", display_name="Barbara", role="student", password="")
     )
     await client.as_user(root.token).post("keep-out-ada", NewDisabling(username="ada", disabled=True))
-    PAST_TERM.set(1)
+    grace, root = grace.in_term(1), root.in_term(1)
     assert "Not in a team: Edsger" in (await grace.run("teams", assignment="A1")).text.plain
     assert "Ada: " in (await grace.run("progress", student="ada")).text.plain
     with pytest.raises(BadValue, match="There is no student barbara"):
@@ -146,8 +145,7 @@ async def test_a_waiting_question_counts_only_in_its_term(chat: Chats, calendar:
     await ada.lms.post("the-question", NewThread(text="Why?", audience=ThreadAudience.STAFF))
     await start(grace, await card(grace, calendar, "2027-04-12"))
     assert (await grace.lms.get_only(Forum)).unanswered == 0
-    PAST_TERM.set(1)
-    assert (await grace.lms.get_only(Forum)).unanswered == 1
+    assert (await grace.lms.in_term(1).get_only(Forum)).unanswered == 1
 
 
 async def test_a_past_term_lists_no_assignment_as_opening(chat: Chats, calendar: Calendar) -> None:
