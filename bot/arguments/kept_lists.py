@@ -1,6 +1,7 @@
-"""Lists of people in buttons. A button has 64 bytes, so it has only the key of a longer list.
+"""Lists of people in buttons. A button acts on those whom its message has listed, whatever changes later.
 
-The lists are in memory. A press copies the usernames into its dialog, which survives a restart.
+It has only the key of a long list, because each button of a message would otherwise carry the whole class.
+These lists are in memory. A press copies the usernames into its dialog, which survives a restart.
 """
 
 import re
@@ -13,7 +14,7 @@ from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from protos.shared.text_caches import clear_after_erasures
 
-IN_BUTTON_BYTES_MAX = 32
+IN_BUTTON_CHARACTERS_MAX = 500
 KEPT_BYTES_MAX = 4 * 1024 * 1024
 _KEY = re.compile(r"#[0-9a-f]{20}")
 
@@ -26,8 +27,12 @@ class KeptLists:
     def word_for(self, owner: str, usernames: Sequence[str]) -> str:
         """Returns the value for a button of the user `owner`."""
         listed = ",".join(sorted(usernames))
-        if len(listed) <= IN_BUTTON_BYTES_MAX:
+        if len(listed) <= IN_BUTTON_CHARACTERS_MAX:
             return listed
+        return self.keep(owner, listed)
+
+    def keep(self, owner: str, listed: str) -> str:
+        """Keeps a list of any length and format, and returns its key."""
         key = f"#{sha256(listed.encode()).hexdigest()[:20]}"
         self._lists[owner, key] = listed
         return key

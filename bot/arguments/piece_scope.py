@@ -19,7 +19,7 @@ _SCOPE = re.compile(r"(\d{0,3})(?:([vr])(\d{1,6}))?", re.ASCII)
 
 @dataclass(frozen=True, slots=True)
 class Scope:
-    """The value of the option `of`, such as "2v1". It is short, because a button has only 64 bytes."""
+    """The value of the option `of`, such as "2v1"."""
 
     part: int = 0
     version: int | None = None

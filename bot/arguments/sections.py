@@ -16,7 +16,7 @@ from bot.core.declarations.args import Option
 from bot.core.declarations.confirmation import Card
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.i18n import N_, _, unless_zero
-from bot.core.messages import BUTTON_BYTES_MAX, Button, Reply, Role
+from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import lines, rewritten
 from documents.language.name_search import Fit, called, plain_words
 from protos.limits import SECTION_CHARACTERS_MAX, SECTIONS_MAX
@@ -31,7 +31,6 @@ type Step[Args: InSection, Result] = Callable[[Chat, Args], Awaitable[Result]]
 ALL = "all"
 NAMES_SHOWN = 12
 _ALL_WORDS = frozenset({ALL, "alle"})
-_NAME_BYTES_IN_BUTTON = 12
 _commands_by_section: dict[str, tuple[str, ...]] = {}
 
 SECTION = Option(
@@ -44,15 +43,18 @@ SECTION = Option(
 
 
 def handle(name: str) -> str:
-    """Stands for the section in the data of a button, which is short and has no colons."""
-    if len(name.encode()) <= _NAME_BYTES_IN_BUTTON and ":" not in name:
-        return name
+    """Returns the word for the section in the data of a button, where a colon would divide the name."""
+    return _checksum(name) if ":" in name else name
+
+
+def _checksum(name: str) -> str:
     return f"#{zlib.crc32(name.encode()):08x}"
 
 
 def sections_called(words: str, names: Collection[str]) -> list[str]:
-    """The section with this name, or else those whose name ends with the words, or else has them all."""
-    exact = [name for name in names if words.strip().casefold() in {name.casefold(), handle(name)}]
+    """The section with this name or checksum, or else those whose name ends with the words, or else has them
+    all."""
+    exact = [name for name in names if words.strip().casefold() in {name.casefold(), _checksum(name)}]
     found, wanted = exact or called(words, {name: name for name in names}, Fit.WORDS), plain_words(words)
     return [name for name in found if plain_words(name)[-len(wanted) :] == wanted] or found
 
@@ -170,11 +172,9 @@ def _note(sections: Sequence[str], words: str | None) -> str:
     return named if words else _("{sections}. For the whole class, add section=all.", sections=named)
 
 
-def _with_option(button: Button, option: str) -> Button | None:
-    """Adds `section=` to a button whose command has it. Returns None if that does not fit, because the button
-    would lead to the whole class."""
+def _with_option(button: Button, option: str) -> Button:
+    """Adds `section=` to a button whose command has it."""
     name, *words = button.data.split(":")
     if name not in _commands_by_section or any(each.startswith(_commands_by_section[name]) for each in words):
         return button
-    data = ":".join([name, f"{SECTION.name}={option}", *words])
-    return replace(button, data=data) if len(data.encode()) <= BUTTON_BYTES_MAX else None
+    return replace(button, data=":".join([name, f"{SECTION.name}={option}", *words]))

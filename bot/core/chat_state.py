@@ -361,7 +361,7 @@ class Change:
 
     @property
     def key(self) -> str:
-        """Identifies it in its button, which has room for one id. A "+" stands for the others."""
+        """Identifies it in its button by its first id. A "+" stands for the others."""
         return "".join(self.undo_ids[:1]) + ("+" if len(self.undo_ids) > 1 else "")
 
 

@@ -26,8 +26,6 @@ UNDO = "undo"
 
 ATTACHMENT_BYTES_MAX = 50 * 1024 * 1024
 """Telegram's limit for a file from a bot."""
-BUTTON_BYTES_MAX = 64
-"""Telegram's limit for the data of a button."""
 MINI_APP_PATH = "telegram/"
 """Below the web chat's address: the same page, for Telegram's Mini App."""
 ELSEWHERE = "/"
@@ -317,7 +315,8 @@ class Weight(Enum):
 class Button:
     label: str
     data: str
-    """A command line with colons, for example "grade:S17". At most 64 bytes of UTF-8."""
+    """A command line with colons, for example "grade:S17". A press may be as long as a typed line
+    (parser.LINE_CHARACTERS_MAX)."""
     opens: Opens | None = None
     """None: the command starts in this chat. Services without groups ignore it."""
     weight: Weight = field(default=Weight.PLAIN, compare=False)

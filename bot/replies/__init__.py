@@ -21,7 +21,6 @@ from bot.core.files.file_content import spooled
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.memory.listed_people import note_list
 from bot.core.messages import (
-    BUTTON_BYTES_MAX,
     Button,
     Document,
     FileRef,
@@ -117,10 +116,10 @@ def as_current_state(reply: Reply, receipt: Receipt[Any]) -> Reply:
 
 
 def button(label: AnyText, command: str, *words: str) -> Button:
-    """A button that sends `/command word word`. Raises ValueError if that is too long or contains a colon."""
+    """A button that sends `/command word word`. Raises ValueError if a word contains a colon."""
     data = ":".join((command, *words))
-    if any(":" in word for word in words) or len(data.encode()) > BUTTON_BYTES_MAX:
-        raise ValueError(f"button data is too long, or an argument contains a colon: {data}")
+    if any(":" in word for word in words):
+        raise ValueError(f"an argument of a button contains a colon: {data}")
     return Button(as_label(str(label)), data)
 
 
@@ -232,7 +231,7 @@ def _list_page[T](
 def pager_buttons(
     number: int, has_more: bool, command: str, *words: str, arg: str = PAGE.name
 ) -> tuple[Button, ...]:
-    """The buttons for the previous and the next page, or none if the words do not fit a button. `arg` is the
+    """The buttons for the previous and the next page, or none if a word contains a colon. `arg` is the
     argument with the page."""
     pages = [(_("◀ Previous"), number - 1)] if number > 1 else []
     pages += [(_("Next ▶"), number + 1)] if has_more else []

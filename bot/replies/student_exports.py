@@ -24,7 +24,7 @@ def list_buttons(chat: Chat, usernames: Sequence[str], selection: Selection) -> 
         "register": selection.register_id,
         "behind": behind and {"below_percent": behind.below_percent, "quiet_days": behind.quiet_days},
     }
-    key = KEPT_LISTS.word_for(_owner(chat), [json.dumps(listed)])
+    key = KEPT_LISTS.keep(_owner(chat), json.dumps(listed))
     export = button(_("Export"), "exportstudents", f"rows={key}")
     return [*action_buttons(chat, usernames, selection.assignment_id), export]
 

@@ -9,6 +9,7 @@ import copy
 import json
 import os
 import sqlite3
+import time
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass
@@ -37,6 +38,9 @@ UNFINISHED_KEPT_MAX = 100
 """For each chat."""
 TOPICS_KEPT_MAX = 1_000
 """For each group."""
+LONG_BUTTONS_KEPT_MAX = 500
+"""For each chat."""
+LONG_BUTTON_SECONDS = 30 * 24 * 3600
 FILES_KEPT_MAX = 2_000
 FILES_FOLDER = "files"
 PAGES_FOLDER = "pages"
@@ -276,6 +280,27 @@ class BotStore:
         states = (self.load(chat) for chat in chats)
         return {file.handle for state in states for dialog in state.dialogs for file in dialog.files}
 
+    # --- buttons whose data is too long for the chat service ---
+
+    def long_button(self, chat: str, token: str) -> str:
+        """Returns the data for which the token stands in this chat, or nothing."""
+        row = self._row("long_button", "data, expires_at", chat=chat, token=token)
+        if row is None:
+            return ""
+        data, expires_at = row
+        return str(data) if time.time() < expires_at else ""
+
+    def keep_long_buttons(self, chat: str, data_by_token: Mapping[str, str]) -> None:
+        """Stores or renews the tokens, and deletes old ones. It does not wait for the disk: after a power
+        cut, a button only says that it no longer works."""
+        now = time.time()
+        expires_at = now + LONG_BUTTON_SECONDS
+        with self.transaction(syncs=False):
+            for token, data in data_by_token.items():
+                self._put("long_button", chat=chat, token=token, data=data, expires_at=expires_at)
+            self._delete_oldest("long_button", LONG_BUTTONS_KEPT_MAX, chat=chat)
+            self.database.execute("DELETE FROM long_button WHERE expires_at <= ?", (now,))
+
     # --- files that were sent ---
 
     def sent_file(self, key: str) -> str:
@@ -304,7 +329,7 @@ class BotStore:
             self._delete_oldest("topic", TOPICS_KEPT_MAX, chat=chat)
 
     def move(self, chat: str, moved_to: str) -> None:
-        self._move(("chat", "on_reply", "told", "topic"), chat, moved_to)
+        self._move(("chat", "on_reply", "told", "topic", "long_button"), chat, moved_to)
         self.on_change(moved_to, None)
 
     def move_attachments(self, chat: str, moved_to: str) -> None:
@@ -498,11 +523,13 @@ class BotStore:
 
     def finish_erasure(self, time_ms: int) -> None:
         """Leaves nothing of deleted rows in the files. Sent files go too: their keys have names. So do
-        the copies of the tutor's unfinished answers, which can quote a post."""
+        the copies of the tutor's unfinished answers, which can quote a post, and long buttons, which can
+        name anybody."""
         clear_text_caches()
         self.converted.clear()
         self.database.execute("DELETE FROM sent_file")
         self.database.execute("DELETE FROM unfinished")
+        self.database.execute("DELETE FROM long_button")
         for aside in self.database.path.parent.glob(f"{ASIDE_PREFIX}*"):
             rmtree(aside)
         self.files.remove_forgotten()

@@ -134,3 +134,32 @@ async def test_a_sentence_begins_a_message() -> None:
         for script in ("write to Dora: Ada has your keys", "send a message to Dora | Ada has your keys"):
             card = await said(course, f"grace: /cancel | {script}")
             assert card.startswith("Send this to Dora Dahl?\nAda has your keys\n")
+
+
+async def test_a_section_with_a_long_name_works_in_cards_and_buttons() -> None:
+    monday, friday = (
+        f"Introduction to systems and networks in the large hall ({day})" for day in ("Mo", "Fr")
+    )
+    async with mid_term() as course:
+        await course.play(f'grace: /sections "{monday}" add=ada')
+        await course.play(f'grace: /sections "{friday}" add=linus')
+        assert "Which one?" in await said(course, "grace: /extend Proofs networks +9d")
+        choice = next(
+            button
+            for row in course.place.said[-1][1].buttons
+            for button in row
+            if button.data.endswith(friday)
+        )
+        (card,) = await course.press("grace", choice)
+        assert card.text.plain.startswith(f"Give {friday} its own due date for Proofs?")
+        await course.play("grace: [Confirm]")
+        assert friday in await said(course, "grace: /move ada | [Introduction to systems]")
+
+
+async def test_a_short_list_is_in_its_buttons_and_outlasts_the_bot_s_memory() -> None:
+    async with mid_term() as course:
+        for number in range(5):
+            course.classroom.seat(f"newcomer{number}", f"Newcomer {number}", "student", "correct horse")
+        await course.play("grace: /students search=newcomer")
+        clear_text_caches()
+        assert "5 students" in await said(course, "grace: [Send a message] | Welcome.")

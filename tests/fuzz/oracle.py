@@ -10,13 +10,13 @@ from bot.adapters.console.output import JsonPrinter, Output, PrintedReply, TextP
 from bot.adapters.telegram import api_calls as telegram
 from bot.core import richtext
 from bot.core.messages import Reply, Role
+from bot.core.parsing.parser import LINE_CHARACTERS_MAX
 from bot.core.richtext import Text, units
 from tests.bot.telegram.markup import CannotParse, read_html
 from tests.fuzz.room import EDSGERS, GROUP, Seen
 from tests.world import PEOPLE
 
 TELEGRAM_UNITS_MAX = 4096
-DATA_BYTES_MAX = 64
 
 _STYLE = re.compile(r"\x1b\[(?:1|2|3|36|0)m")
 _OBEYED = re.compile("[\x00-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069\ud800-\udfff]")
@@ -67,9 +67,8 @@ def _unshowable(reply: Reply) -> Iterator[str]:
     yield from _terminal(reply)
     for row in reply.buttons:
         for button in row:
-            size = len(button.data.encode("utf-8", "surrogatepass"))
-            if not 0 < size <= DATA_BYTES_MAX:
-                yield f"a button's data has {size} bytes: {button.data!r}"
+            if not 0 < len(button.data) <= LINE_CHARACTERS_MAX:
+                yield f"a button's data has {len(button.data)} characters: {button.data!r}"
             if not button.label.strip() or _OBEYED.search(button.label):
                 yield f"a button's label cannot be shown: {button.label!r}"
     if not reply.text.plain.strip() and not reply.files:

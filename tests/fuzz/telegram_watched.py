@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from bot.adapters.telegram import Inbox, Menus, TelegramAdapter
+from bot.adapters.telegram.button_tokens import shortened
 from bot.adapters.telegram.formulas import with_readable_formulas
 from bot.adapters.telegram.keyboards import MORE, NO_BUTTONS
 from bot.core.messages import Incoming, Reply, StreamedReply
@@ -145,7 +146,9 @@ def _differences(reply: Reply, shown: Sequence[BotMessage], hidden: Collection[s
         if _dense("".join(entity.text for entity in entities)) != styled:
             yield f"other words are {kind} than were meant: {entities} for {styled!r}"
     data = [
-        button.data if button.opens is None else f"https://t.me/homeroom_bot?start={start_code(button.data)}"
+        shortened(button.data)
+        if button.opens is None
+        else f"https://t.me/homeroom_bot?start={start_code(button.data)}"
         for row in reply.buttons
         for button in row
         if button.data not in hidden

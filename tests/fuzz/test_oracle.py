@@ -87,7 +87,7 @@ async def test_a_refusal_that_has_written_is_found() -> None:
     "reply",
     [
         Reply(plain(" \n")),
-        Reply(plain("x"), ((Button("x", "x" * 65),),)),
+        Reply(plain("x"), ((Button("x", "x" * 20_001),),)),
         Reply(plain("x"), ((Button(" ", "x"),),)),
         Reply(plain("x"), ((Button("x", ""),),)),
         Reply(plain("x"), files=(OutgoingFile(" ", "text/plain", b""),)),

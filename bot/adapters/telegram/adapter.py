@@ -24,6 +24,7 @@ from telegram.helpers import create_deep_linked_url
 from bot.adapters.telegram.absences import AbsenceWatch
 from bot.adapters.telegram.api_calls import PLACE, ChatCalls, retry_seconds, with_retry
 from bot.adapters.telegram.background import BackgroundTasks
+from bot.adapters.telegram.button_tokens import ButtonTokens, LongButtons
 from bot.adapters.telegram.downloads import download
 from bot.adapters.telegram.formulas import readable
 from bot.adapters.telegram.groups import GroupFeatures, KnownTopics
@@ -73,8 +74,8 @@ Menus = Callable[[frozenset[Role]], Sequence[tuple[str, str]]]
 """Returns the names and summaries of a role's commands."""
 
 
-class Sent(SentFiles, KnownTopics, Protocol):
-    """Telegram's ids of what the bot has sent and created."""
+class Sent(SentFiles, KnownTopics, LongButtons, Protocol):
+    """Telegram's ids of what the bot has sent and created, and the data of its long buttons."""
 
 
 class CannotStart(ConnectionError):
@@ -134,16 +135,24 @@ class TelegramAdapter:
         self._application: Application[Any, Any, Any, Any, Any, Any] = builder.build()
         self._bot = self._application.bot
         calls = ChatCalls()
+        tokens = ButtonTokens(sent)
         self._background = background = BackgroundTasks()
         self._shown = ShownMessages(self._bot, calls, background)
         self._last_replies = LastReplies(self._shown, limiter)
-        self._sender = ReplySender(self._bot, calls, sent, self._shown, mini_app)
+        self._sender = ReplySender(self._bot, calls, sent, tokens, self._shown, mini_app)
         self._groups = GroupFeatures(self._bot, calls, sent)
         self._streamer = ReplyStreamer(self._bot, self._sender)
         self._reactions = Reactions(self._bot, calls, background)
         self._command_menus = CommandMenus(self._bot, menus, background)
         self._updates = UpdateHandler(
-            self._bot, self.name, self._reactions, self._shown, self._last_replies, limiter, background
+            self._bot,
+            self.name,
+            self._reactions,
+            self._shown,
+            tokens,
+            self._last_replies,
+            limiter,
+            background,
         )
 
     # --- input ---

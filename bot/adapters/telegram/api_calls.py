@@ -1,20 +1,18 @@
-"""Calls to the Bot API: retries, the meaning of errors, and the format of texts and buttons."""
+"""Calls to the Bot API: retries, the meaning of errors, and the format of texts."""
 
 import asyncio
 import re
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Awaitable, Callable
 from contextvars import ContextVar
 from dataclasses import dataclass
 from datetime import timedelta
 from html import escape
 
-from telegram import InlineKeyboardButton, InlineKeyboardMarkup, ReplyParameters, WebAppInfo
+from telegram import ReplyParameters
 from telegram.constants import ParseMode
 from telegram.error import BadRequest, ChatMigrated, Forbidden, NetworkError, RetryAfter, TelegramError
-from telegram.helpers import create_deep_linked_url
 
-from bot.core.messages import Button, ChatGone, Opens, Weight
-from bot.core.parsing.parser import start_code
+from bot.core.messages import ChatGone
 from bot.core.richtext import Span, Style, Text, without_control_characters
 from protos.shared.logs import Logger
 
@@ -22,7 +20,6 @@ log = Logger(__name__)
 
 
 RETRY_PAUSES_SECONDS = (0.5, 2.0)
-BUTTON_BYTES_MAX = 64
 
 # Errors after which the chat no longer accepts any message. Forbidden is another one: the bot was blocked or
 # removed.
@@ -56,9 +53,6 @@ class Place:
 
 PLACE: ContextVar[Place | None] = ContextVar("place", default=None)
 """Where the current task writes; None in private chats."""
-_STYLES = {Weight.PRIMARY: "primary", Weight.DANGEROUS: "danger"}
-_RIGHTS = "&admin=delete_messages+pin_messages+manage_topics"
-"""What the bot asks for when somebody adds it to a group."""
 _TAGS = {
     Style.BOLD: "b",
     Style.ITALIC: "i",
@@ -190,31 +184,3 @@ def _with_marks(span: Span) -> str:
 def sendable(words: str) -> str:
     """Removes control characters, and replaces lone surrogates, which have no UTF-8 encoding."""
     return without_control_characters(words).encode("utf-8", "replace").decode()
-
-
-def keyboard(rows: Sequence[Sequence[Button]], bot: str) -> InlineKeyboardMarkup | None:
-    """Omits buttons with invalid data, for which Telegram would reject the message. `bot` is a user name."""
-    shown = []
-    for row in rows:
-        fitting = [button for button in row if button.opens is Opens.PAGE or _fits(button.data)]
-        if len(fitting) < len(row):
-            log.error(
-                "a button was omitted: its data is empty, too long or no text", bytes_max=BUTTON_BYTES_MAX
-            )
-        if fitting:
-            shown.append([_button(button, bot) for button in fitting])
-    return InlineKeyboardMarkup(shown) if shown else None
-
-
-def _button(button: Button, bot: str) -> InlineKeyboardButton:
-    label = sendable(button.label).strip() or "…"
-    if button.opens is Opens.PAGE:
-        return InlineKeyboardButton(label, web_app=WebAppInfo(button.data))
-    if button.opens is not None:
-        url = create_deep_linked_url(bot, start_code(button.data), group=button.opens is Opens.GROUP)
-        return InlineKeyboardButton(label, url=f"{url}{_RIGHTS if button.opens is Opens.GROUP else ''}")
-    return InlineKeyboardButton(label, callback_data=button.data, style=_STYLES.get(button.weight))
-
-
-def _fits(data: str) -> bool:
-    return data == sendable(data) and 0 < len(data.encode()) <= BUTTON_BYTES_MAX

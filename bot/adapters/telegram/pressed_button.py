@@ -9,6 +9,7 @@ from telegram import CallbackQuery, Message
 from telegram.error import TelegramError
 
 from bot.adapters.telegram.api_calls import is_error, with_retry
+from bot.adapters.telegram.button_tokens import ButtonTokens
 from bot.adapters.telegram.keyboards import MORE, Keyboard
 from bot.adapters.telegram.shown_messages import ShownMessages
 from bot.core.dispatch.progress import ONCE_BUTTONS, works_once
@@ -24,7 +25,7 @@ NOTICE_SECONDS = 1.0
 
 
 class PressedButton:
-    def __init__(self, query: CallbackQuery, shown: ShownMessages) -> None:
+    def __init__(self, query: CallbackQuery, shown: ShownMessages, tokens: ButtonTokens) -> None:
         self._query = query
         self._shown = shown
         self._began = time.monotonic()
@@ -33,12 +34,13 @@ class PressedButton:
         self.user = query.from_user.id
         self.chat = str(query.message.chat.id) if query.message else ""
         self.message = str(query.message.message_id) if query.message else ""
-        self.data = query.data or ""
+        self.data = tokens.expanded(self.chat, query.data or "")
         text = query.message.text if isinstance(query.message, Message) else None
         self.key = (self.user, self.chat, self.message, text, query.data)
         """Equal if the same person presses the same button again, and the message has not changed."""
         if isinstance(query.message, Message):
-            shown.keep_buttons(self.chat, self.message, Keyboard.showing(query.message.reply_markup))
+            buttons = Keyboard.showing(query.message.reply_markup, self.chat, tokens)
+            shown.keep_buttons(self.chat, self.message, buttons)
         self.is_kept = not works_once(self.data)
         """Whether the message keeps its buttons after the press."""
 

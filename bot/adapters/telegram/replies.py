@@ -21,7 +21,8 @@ from telegram import (
 from telegram.constants import ParseMode, PollType
 from telegram.error import BadRequest, Forbidden, InvalidToken, RetryAfter, TelegramError
 
-from bot.adapters.telegram.api_calls import ChatCalls, html, is_error, keyboard, reply_in, sendable, topic_in
+from bot.adapters.telegram.api_calls import ChatCalls, html, is_error, reply_in, sendable, topic_in
+from bot.adapters.telegram.button_tokens import ButtonTokens
 from bot.adapters.telegram.formulas import readable, with_readable_formulas
 from bot.adapters.telegram.keyboards import NO_BUTTONS, Keyboard
 from bot.adapters.telegram.mini_app import MiniApp
@@ -59,11 +60,18 @@ class ReplySender:
     """The methods raise ChatGone."""
 
     def __init__(
-        self, bot: Bot, calls: ChatCalls, sent: SentFiles, shown: ShownMessages, mini_app: MiniApp | None
+        self,
+        bot: Bot,
+        calls: ChatCalls,
+        sent: SentFiles,
+        tokens: ButtonTokens,
+        shown: ShownMessages,
+        mini_app: MiniApp | None,
     ) -> None:
         self._mini_app = mini_app
         self._bot = bot
         self._calls = calls
+        self._tokens = tokens
         self._shown = shown
         self._uploads = Uploads(bot, calls, sent)
 
@@ -91,7 +99,7 @@ class ReplySender:
                 return await self._send_poll(chat, reply.poll)
             except BadRequest as refusal:
                 log.info("a poll is sent as text with buttons", why=str(refusal))
-        buttons = Keyboard.of(reply, chat, self._bot.username)
+        buttons = Keyboard.of(reply, chat, self._bot.username, self._tokens)
         if len(reply.files) == 1 and reply.files[0].takes_caption and fits(reply.text, CAPTION_UNITS_MAX):
             message = await self._uploads.send(chat, reply.files[0], reply.text, buttons.markup)
             self._shown.keep_buttons(chat, message, buttons)
@@ -101,6 +109,8 @@ class ReplySender:
         return messages or ((file,) if file else ())
 
     async def _send_poll(self, chat: str, poll: Poll) -> tuple[str, ...]:
+        buttons = Keyboard.of_buttons(poll.buttons, chat, self._bot.username, self._tokens)
+
         async def show(to: int, written: str, parse_mode: str | None) -> Message:
             return await self._bot.send_poll(
                 to,
@@ -114,7 +124,7 @@ class ReplySender:
                 explanation=sendable(poll.explanation) or None,
                 description=written or None,
                 description_parse_mode=parse_mode,
-                reply_markup=keyboard(poll.buttons, self._bot.username),
+                reply_markup=buttons.markup,
                 message_thread_id=topic_in(to),
             )
 
@@ -134,7 +144,7 @@ class ReplySender:
 
     async def _rewrite(self, chat: str, message: str, reply: Reply) -> tuple[str, ...]:
         first, *rest = pieces_of(reply.text) or [plain("…")]
-        buttons = Keyboard.of(reply, chat, self._bot.username)
+        buttons = Keyboard.of(reply, chat, self._bot.username, self._tokens)
         if reply.delivery.finishes:
             if rest:  # further messages would be below later ones
                 return (

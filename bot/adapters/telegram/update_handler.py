@@ -5,7 +5,7 @@ from collections import Counter, defaultdict
 from collections.abc import Awaitable, Callable, Collection, Coroutine, Iterator, Sequence
 from contextlib import ExitStack, contextmanager
 from contextvars import ContextVar
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 from telegram import Bot, Update
@@ -15,6 +15,7 @@ from telegram.ext import BaseUpdateProcessor
 
 from bot.adapters.telegram.api_calls import PLACE, ChatCalls, topic_in
 from bot.adapters.telegram.background import BackgroundTasks
+from bot.adapters.telegram.button_tokens import ButtonTokens
 from bot.adapters.telegram.double_taps import DoubleTaps
 from bot.adapters.telegram.incoming import Edits, MessageGrouping, incoming_of, place_of
 from bot.adapters.telegram.last_replies import LastReplies
@@ -107,6 +108,7 @@ class UpdateHandler:
     adapter: str
     reactions: Reactions
     shown: ShownMessages
+    tokens: ButtonTokens
     last_replies: LastReplies
     limiter: RateLimiter
     background: BackgroundTasks
@@ -125,7 +127,7 @@ class UpdateHandler:
         if update.callback_query is None:
             await self._grouping.handle(update, lambda updates: self._handle(updates, handle))
             return
-        pressed = PressedButton(update.callback_query, self.shown)
+        pressed = PressedButton(update.callback_query, self.shown, self.tokens)
         self.background.start(pressed.stop_loading())
         if self._double_taps.ignores(pressed) or pressed.unfold():
             pressed.replied()
@@ -152,7 +154,9 @@ class UpdateHandler:
         if incoming is None:
             return
         self._edits.keep_album(updates, incoming)
-        if not incoming.press:
+        if incoming.press:
+            incoming = replace(incoming, press=self.tokens.expanded(incoming.chat, incoming.press))
+        else:
             self.last_replies.keep_in_place(incoming.chat)
         ANSWERING.set(True)
         PLACE.set(place_of(updates[0]))

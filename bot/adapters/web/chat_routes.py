@@ -39,7 +39,6 @@ from bot.adapters.web.zones import BrowserZones
 from bot.client import LmsError
 from bot.content.files.stamps import ChosenWork, Press, press_of
 from bot.core.chat_state import ChatState
-from bot.core.declarations.confirmation import AMEND
 from bot.core.declarations.roles import INSTRUCTORS
 from bot.core.dialogs.access import signs_in
 from bot.core.dispatch.completion import Completer
@@ -58,7 +57,6 @@ ANSWER_SECONDS = 20.0
 GIVEN_UP_SECONDS = 30.0
 """After this time, a proxy or a page may have taken its request to another process."""
 PAUSE_SECONDS = 5
-PRESS_CHARACTERS_MAX = 200
 VIEW_REQUESTS_MAX = 16
 COMPLETED_CHARACTERS_MAX = 500
 
@@ -353,9 +351,7 @@ class ChatRoutes:
             seconds = adapter.arrivals.take_delay(file.handle for file in files)
             delay = replace(incoming.delay, upload_seconds=seconds)
             incoming = replace(incoming, sent_at=sent_at - seconds, delay=delay)
-        # The fields of a card add the lines that one could type below it.
-        press_max = LINE_CHARACTERS_MAX if press.startswith(f"{AMEND}:") else PRESS_CHARACTERS_MAX
-        if len(press) > press_max or not (press or incoming.text or incoming.files):
+        if len(press) > LINE_CHARACTERS_MAX or not (press or incoming.text or incoming.files):
             raise bad_request()
         if not browser_of(request).username:
             _count(self._visitor_messages, address_of(request))

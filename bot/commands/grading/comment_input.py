@@ -204,7 +204,7 @@ async def _doubt(chat: Chat, values: DeductionsArgs) -> tuple[str, dict[str, str
 
 
 async def _points_choices(chat: Chat, values: DeductionsArgs) -> list[Choice]:
-    """The values are positions, because the name of a criterion may not fit into a button."""
+    """Returns the answers to the open question. Their values are positions, which no language changes."""
     _question, meanings = await _doubt(chat, values)
     return [Choice(f"#{at}", phrases.shorten(label)) for at, label in enumerate(meanings)]
 

@@ -2,7 +2,6 @@
 
 import re
 from collections.abc import Mapping, Sequence
-from contextlib import suppress
 from dataclasses import dataclass, replace
 
 from bot.chat import Chat
@@ -169,10 +168,9 @@ async def _same_points_button(chat: Chat, team: Sequence[MemberGrade], grade: Gr
         if len(ungraded) < len(team) - 1:
             label = _("The same points for {names}", names=_names(ungraded))
         work = [each.member.submission_id for each in ungraded]
-        with suppress(ValueError):  # the versions of a very large team do not fit into a button
-            offer = button(label, "grade", work[0], points, f"replaces={_versions(team, ungraded)}")
-            preview = await chat.lms.effects_of_first_grades(work)
-            return [offer if preview.effect(LeavesOutMarks) else with_digest(offer, remember(preview))]
+        offer = button(label, "grade", work[0], points, f"replaces={_versions(team, ungraded)}")
+        preview = await chat.lms.effects_of_first_grades(work)
+        return [offer if preview.effect(LeavesOutMarks) else with_digest(offer, remember(preview))]
     return []
 
 

@@ -2,7 +2,7 @@
 
 import asyncio
 from collections.abc import Sequence
-from contextlib import nullcontext, suppress
+from contextlib import nullcontext
 from dataclasses import replace
 from functools import partial
 from typing import Any
@@ -166,10 +166,9 @@ async def _search(chat: Chat, words: str, values: MaterialsArgs) -> Reply:
     if not material_id:
         return result_card(chat, words, result)
     reply = await _show(chat, material_id, values)
-    if any(hit.item_id != material_id for hit in result.items[0].items):
-        with suppress(ValueError):  # the words do not fit a button
-            others = button(_("Other results"), "materials", f"{PAGE.name}=1", words)
-            reply = replace(reply, buttons=(*reply.buttons, (others,)))
+    if any(hit.item_id != material_id for hit in result.items[0].items) and ":" not in words:
+        others = button(_("Other results"), "materials", f"{PAGE.name}=1", words)
+        reply = replace(reply, buttons=(*reply.buttons, (others,)))
     return reply
 
 

@@ -38,7 +38,7 @@ _COMMAND = "takeattendance"
 _STUDENTS = People("students", several=True)
 _GROUPS: Final = ("present", "absent", "excused")
 _LETTERS = {None: "n", Presence.PRESENT: "p", Presence.ABSENT: "a", Presence.EXCUSED: "e"}
-"""A button has 64 bytes, and a username can take half of them."""
+"""The statuses in the value of `tick`. Buttons that were sent earlier rely on them."""
 _BUTTONS = ("list", "tick", "unexcuse")
 """Each of these options names its meeting."""
 _EXCUSE = re.compile(r"(K\d{1,9}) (\d{4}-\d\d-\d\d) (\S+)")

@@ -33,7 +33,8 @@ PRACTICE = "practice"
 EVERYTHING = "everything"
 MISSED_MAX, ASKED_MAX = 50, 150
 TOPIC_BYTES_MAX = 37
-"""A button has room for so much of a topic."""
+"""A topic is a student's text of any length, so a button has only its beginning. With another limit, buttons
+that were sent earlier would no longer match the topic in the chat's state."""
 
 _ROUND = re.compile(r"([MAL]\d{1,9}/[0-9a-f]{4,8}/[0-9a-f-]{1,11})/([0-2])/([0-2])", re.ASCII)
 _HINT, _SOLUTION = "(hint)", "(show)"
@@ -63,7 +64,7 @@ async def begin_practice(chat: Chat, topic: str, *, repeats: bool = False) -> Re
     """`topic`: words, a week, or the id of a material or of a question to the tutor. Raises BadValue."""
     await require_practice(chat)
     if topic and topic == _for_button(chat.state.practice.topic):
-        topic = chat.state.practice.topic  # a button has no room for all that is left out
+        topic = chat.state.practice.topic  # with all that it leaves out
     sources = await Sources.of(chat)
     scope = await sources.scope(topic)
     ranked = await sources.exercises_on(scope)

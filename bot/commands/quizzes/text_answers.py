@@ -124,7 +124,7 @@ def drafts_card(assignment: Assignment, quiz: Quiz, place: int, others: Mapping[
 
 
 async def meanings(chat: Chat, text: str) -> dict[str, Reading]:
-    """What the message can mean outside a quiz, by keys that fit into a button."""
+    """What the message can mean outside a quiz, by the keys that its buttons send."""
     understanding = chat.registry.understanding
     reading = await understanding.read(chat, text) if understanding else None
     found = [reading, *reading.others] if reading else []

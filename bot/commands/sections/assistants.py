@@ -142,12 +142,12 @@ def _staff_card(chat: Chat, user: User) -> Reply:
 
 
 def _permission_row(user: User, permission: str) -> Row:
-    """Its button allows or forbids the permission, whose name is cut to fit beside any user name."""
+    """Its button allows or forbids the permission."""
     if permission in user.permissions:
         label, option, short = _("Forbid {permission}", permission=permission), "forbid", _("Forbid")
         badge = Badge(_("Allowed"), Tone.GOOD)
     else:
         label, option, short = _("Allow {permission}", permission=permission), "allow", _("Allow")
         badge = Badge(_("Not allowed"))
-    switch = button(label, "assistants", user.username, f"{option}={permission[:10]}")
+    switch = button(label, "assistants", user.username, f"{option}={permission}")
     return Row(permission, [str(MEANINGS[permission])], badge=badge, actions=[switch], action_label=short)

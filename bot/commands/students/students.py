@@ -30,7 +30,7 @@ from bot.replies.people_lists import nobody_matches
 from bot.replies.student_exports import list_buttons
 
 KEPT = ButtonOption("kept")
-"""Stands for all conditions, which do not fit into the button for another page."""
+"""All conditions as a query string, because they can contain colons. A long list of names makes it a key."""
 
 
 class StudentsArgs(Conditions):

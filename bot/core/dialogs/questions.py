@@ -10,7 +10,7 @@ from bot.core.declarations.arg_kinds import DecidingArg, FilesArg, SecretArg
 from bot.core.declarations.args import Arg, Choice, CountedChoices, PartQuestion
 from bot.core.declarations.naming import UnclearName
 from bot.core.i18n import AnyText, _
-from bot.core.messages import BUTTON_BYTES_MAX, Button
+from bot.core.messages import Button
 from bot.core.parsing.parser import split_answer
 from bot.core.parsing.vocabulary import confirms, is_short
 from bot.core.references import plain_titles
@@ -183,7 +183,7 @@ def _choice_buttons(
     buttons = [
         Button(label(choice.label), choice_data(command, dialog, arg, choice.value)) for choice in choices
     ]
-    return tuple((button,) for button in buttons if len(button.data.encode()) <= BUTTON_BYTES_MAX)
+    return tuple((button,) for button in buttons)
 
 
 def choice_data(command: Command, dialog: Dialog, arg: Arg, value: str) -> str:

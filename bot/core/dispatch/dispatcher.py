@@ -317,7 +317,7 @@ class Dispatcher:
             command=shown,
             closest=f"/{found[0].name}",
         )
-        # A button keeps an id, as in `/aufgaben A1`. It has no room for a text.
+        # A button keeps an id, as in `/aufgaben A1`. Other words may be private.
         given = words if len(words) == 1 and words[0].isalnum() and len(words[0]) <= ID_CHARACTERS_MAX else ()
         calls = [[each.name, *given] for each in found]
         buttons = [Button(f"/{' '.join(call)}", ":".join(call)) for call in calls]

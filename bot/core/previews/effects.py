@@ -16,7 +16,7 @@ from cachetools import LRUCache
 
 from bot.core.context import using
 from bot.core.i18n import LazyText, _
-from bot.core.messages import BUTTON_BYTES_MAX, Button
+from bot.core.messages import Button
 from bot.core.previews.findings import DoubtfulFile
 from bot.core.previews.score_changes import ScoreChanges
 from bot.core.previews.write_reports import WriteReport
@@ -212,10 +212,11 @@ def shown_effects(digest: int) -> frozenset[int] | None:
 
 def with_digest(button: Button, digest: int) -> Button:
     """A button that writes at once, if the write still has the effects that its message shows. Other buttons
-    lead to a card if the write has any effect, and so does one without room for the digest."""
+    lead to a card if the write has any effect."""
+    if not digest:
+        return button
     stamp = base64.urlsafe_b64encode(digest.to_bytes(8)).decode().rstrip("=")
-    data = f"{button.data}:~{stamp}"
-    return replace(button, data=data) if digest and len(data.encode()) <= BUTTON_BYTES_MAX else button
+    return replace(button, data=f"{button.data}:~{stamp}")
 
 
 def digest_in(data: str) -> int:

@@ -1,6 +1,7 @@
 """Buttons that run a dialog which the chat's state keeps (ChatState.repeatable).
 
-They can carry more than the 64 bytes of a button, but work for the chat's latest commands only.
+A dialog has what the data of a button must not or cannot have: the user's text, files, and the id and time of
+the request. These buttons work for the chat's latest commands only.
 """
 
 from collections.abc import Mapping, Sequence

@@ -32,7 +32,12 @@ STEPS: Final[Mapping[int, Sequence[Change]]] = {
     10: [tables.TIME_LIMITS],  # 0.7.0
     11: [],  # 0.8.0
     12: [],  # 0.9.0
-    13: ["ALTER TABLE browser ADD COLUMN ends_at REAL", convert_chats, convert_quiz_pages],
+    13: [
+        "ALTER TABLE browser ADD COLUMN ends_at REAL",
+        tables.LONG_BUTTONS,
+        convert_chats,
+        convert_quiz_pages,
+    ],
 }
 """By the version to which they lead."""
 

@@ -145,3 +145,16 @@ CREATE TABLE writing (
     PRIMARY KEY (adapter, chat)
 );
 """
+
+LONG_BUTTONS: Final = """
+CREATE TABLE long_button (
+    number INTEGER PRIMARY KEY,
+    adapter TEXT NOT NULL,
+    chat TEXT NOT NULL,
+    token TEXT NOT NULL,
+    data TEXT NOT NULL,
+    expires_at REAL NOT NULL,
+    UNIQUE (adapter, chat, token)
+);
+CREATE INDEX long_button_expiry ON long_button (expires_at);
+"""

@@ -2,7 +2,7 @@
 
 import asyncio
 import sqlite3
-from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine
+from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine, Mapping
 from contextlib import asynccontextmanager, suppress
 from pathlib import Path
 from typing import Any
@@ -41,6 +41,13 @@ class Remembered(dict[str, str]):
 
     def forget_sent_file(self, key: str) -> None:
         self.pop(key, None)
+
+    def long_button(self, chat: str, token: str) -> str:
+        return self.get(f"{chat} {token}", "")
+
+    def keep_long_buttons(self, chat: str, data_by_token: Mapping[str, str]) -> None:
+        for token, data in data_by_token.items():
+            self[f"{chat} {token}"] = data
 
 
 def webhook_at(port: int) -> Webhook:

@@ -110,7 +110,7 @@ async def test_no_entity_is_beyond_the_hundredth_of_its_message(
 
 
 async def test_a_button_with_unfit_data_does_not_lose_the_reply(listener: Listener, ada: Person) -> None:
-    bad = (Button("Long", "é" * 33), Button("Empty", ""), Button("Half", "a\ud800"))
+    bad = (Button("Empty", ""), Button("Half", "a\ud800"))
     await listener.adapter.send(
         str(ada.chat), Reply(plain("Next?"), ((Button("Good", "materials:M1"), *bad),))
     )

@@ -148,7 +148,7 @@ async def test_malformed_requests_are_refused_and_change_nothing(room: Room) -> 
         *({"text": value} for value in ("", 5, ["a"], "a" * 20_001, "a" * 300_000, "a \ud800 b")),
         *({"files": value} for value in ("a", [5], ["../bot.db"], ["0" * 32] * 51, [["a"]])),
         *({"replyTo": value} for value in ("x", -1, 10**30, [1], "²")),
-        *({"press": value} for value in (5, "p" * 201)),
+        *({"press": value} for value in (5, "p" * 20_001)),
     ]
     bodies = [{"json": good | each} for each in wrong]
     bodies += [{"data": each} for each in (b"", b"[]", b"\xff", b"[" * 100_000, b'{"id":')]

@@ -120,7 +120,7 @@ async def test_the_audit_since_a_moment_goes_back_no_further_and_its_taps_keep_t
     assert nothing.text.plain == "No entries for nobody since Wed 4 Nov 2026 18:00 CET."
 
 
-async def test_where_no_button_holds_the_next_page_it_is_said_how_to_get_there(
+async def test_the_button_for_the_next_page_keeps_a_long_name_and_the_time(
     chat: Chats, client: LmsClient, clock: Clock
 ) -> None:
     root, long_name = await chat("root"), "n" * 32
@@ -131,8 +131,9 @@ async def test_where_no_button_holds_the_next_page_it_is_said_how_to_get_there(
         await root.run("disable" if number % 2 else "enable", username=long_name)
     since = clock() - timedelta(days=1)
     shown = await root.run("audit", of=long_name, since=since)
-    assert [button.data for row in shown.buttons for button in row] == ["audit"]
-    assert shown.text.plain.endswith("There are more entries: add page=2 before the words.")
+    next_page = shown.buttons[-1][-1].data
+    assert next_page.startswith("audit:page=2:since=")
+    assert next_page.endswith(f":{long_name}")
 
 
 async def test_an_id_may_be_written_small(chat: Chats) -> None:

@@ -33,7 +33,12 @@ def test_a_section_is_found_by_a_part_of_its_name(words: str, found: list[str]) 
     assert sections_called(words, ["Lab 01", "Lab 10", LONG]) == found
 
 
-async def test_the_next_page_stays_in_a_section_whose_name_fits_no_button(chat: Chats) -> None:
+def test_a_button_names_its_section_and_one_of_release_0_9_still_finds_it() -> None:
+    assert handle("Monday morning lab") == "Monday morning lab"
+    assert sections_called("#e7a65acb", ["Lab 01", "Monday morning lab"]) == ["Monday morning lab"]
+
+
+async def test_the_next_page_stays_in_a_section_whose_name_has_a_colon(chat: Chats) -> None:
     root = await chat("root")
     rows = [
         RosterRow(username=f"st{number}", display_name="Pat", role="student", sections=(LONG,))
