@@ -1,4 +1,25 @@
-"""Parsers for the arguments of commands. They raise BadValue with a message for the chat."""
+"""Parsers for the arguments of commands. They raise BadValue with a message for the chat.
+
+People type "anna" or "lab 2", but commands get only usernames and ids. The core replaces the names in every
+`PeopleArg`, and in every argument that parses the id of an assignment or material (`name_lookup`). If a name
+fits several people, the bot asks, and keeps the other arguments. An `AnyItemArg`, as in `/unpublish`, also
+takes the title of a week and the first words of an announcement.
+
+How well a name must fit depends on the harm of a mistake. If the command shows a card, a part of a name is
+enough as long as nobody else fits as well, because the user reads the full name before confirming. If the
+command saves at once, the user must type whole words that nobody else has.
+
+A command for several students gets their usernames, never a condition such as "everybody who is late". So
+nobody can join the list between the card and the press.
+
+Whether words mean a person is decided in `documents.language.person_names`, which lists its functions by how
+much they forgive. Titles and sections are compared with the same spellings
+(`documents.language.name_search`). Apply has its own rules for names in protos/texts.py, because those can
+never change.
+
+Dates are read by `bot.core.date_reader`. Two modules add forms of their own: `days` for the filter of a list
+("by fri", "mon - fri"), and `weeks` for course.toml ("week 3 fri", "+2d" after another date).
+"""
 
 import re
 import string

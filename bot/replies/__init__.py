@@ -1,4 +1,13 @@
-"""The parts of a reply: cards, buttons, pages of a list, and attached files."""
+"""The parts of a reply: cards, buttons, pages of a list, and attached files.
+
+A name that is stored as "Gupta, Priya" reads "Priya Gupta" in a placeholder and in `names_together`, because
+the client marks it as a `StoredName`. For a title that is only a name, call `as_spoken`. Sorted lists and
+exports keep the stored order.
+
+The web chat shows a command at the end of a clause as a button with its title, so "You can search in /users."
+reads "You can search in Users." Word your sentences that way. tests/bot/web/test_wording.py fails if an
+ordinary reply or place shows a command or an id.
+"""
 
 import asyncio
 from collections.abc import Awaitable, Callable, Iterator, Sequence

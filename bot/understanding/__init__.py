@@ -1,1 +1,1 @@
-"""Reads plain messages: which command they mean, and with which values."""
+"""Reads plain messages: which command they mean, and with which values. See DESIGN.md."""

@@ -1,4 +1,4 @@
-"""The decisions of `lmsctl install` and `upgrade`. CONTRIBUTING.md says how to try them on real servers."""
+"""The decisions of `lmsctl install` and `upgrade`. TESTING.md says how to try them on real servers."""
 
 import os
 import socket

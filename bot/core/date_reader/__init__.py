@@ -9,6 +9,7 @@ A command calls `chat.calendar.parse` or one of its variants, which add the pres
 - `read_iso_day` and `read_clock_time` are for values that have one fixed form.
 
 Plain messages have more forms, which `understanding/values/loose_dates.py` rewrites into these.
+A command does not take them, because they would change where its date ends and its text begins.
 """
 
 from bot.core.date_reader.day_ranges import read_month, read_range, week_around

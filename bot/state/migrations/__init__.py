@@ -8,7 +8,7 @@ Two conversions need the nodes and a user's session, so they cannot run at the o
 cluster_drafts.py          The drafts that 0.6.0 has stored in the cluster, when their student reads them.
 adapters/web/retention.py  The end of a session from before version 13, in the background.
 
-bot/DESIGN.md, under "Migrations", also lists the old forms that cannot be converted.
+bot/state/DESIGN.md, under "Migrations", also lists the old forms that cannot be converted.
 """
 
 import sqlite3

@@ -6,7 +6,7 @@ import shutil
 import subprocess
 import sys
 from collections.abc import Sequence
-from dataclasses import dataclass, make_dataclass
+from dataclasses import dataclass
 from graphlib import CycleError, TopologicalSorter
 from pathlib import Path
 from types import ModuleType
@@ -15,6 +15,7 @@ import pytest
 
 from bot.adapters.web.texts import PAGE
 from bot.chat import Chat
+from bot.client import Announcement
 from bot.commands.routing import Router, actions
 from bot.commands.topics import TOPICS
 from bot.core.declarations.actions import Nothing
@@ -83,23 +84,22 @@ shared.count; // wrong
 
 
 MISTAKES = {
-    "field.js": ("readingMinutes", "minutes"),
+    "field.js": ("announcedAt", "date"),
     "data.js": ("{})", "{ week: 1 })"),
-    "name.js": ('"tips"', '"hints"'),
+    "name.js": ('"news"', '"hints"'),
 }
 """Replacements in the script of the worked example."""
 
 
 def worked_example() -> tuple[str, str]:
-    """The page's types with the action of CONTRIBUTING.md, and the script that calls it."""
-    example = (ROOT / "CONTRIBUTING.md").read_text("utf-8").partition("### From the contract to the page")[2]
+    """The page's types with the query of the web chat's DESIGN.md, and the script that calls it."""
+    example = (PAGE.parent / "DESIGN.md").read_text("utf-8").partition("\n## Actions\n")[2]
     python, script = re.findall(r"```\w+\n(.*?)```", example, re.DOTALL)[:2]
-    tip = make_dataclass("Tip", [(re.search(r"uint32 (\w+)", example)[1], int)])
-    module, router = ModuleType("tips"), Router(TOPICS[0])
+    module, router = ModuleType("news"), Router(TOPICS[0])
     vars(module).update(dataclass=dataclass, Sequence=Sequence, Chat=Chat, Nothing=Nothing)
-    vars(module).update(Tip=tip, router=router, SIGNED_IN=SIGNED_IN)
+    vars(module).update(Announcement=Announcement, router=router, SIGNED_IN=SIGNED_IN)
     with pytest.MonkeyPatch.context() as patch:
-        patch.setitem(sys.modules, "tips", module)
+        patch.setitem(sys.modules, "news", module)
         exec(python, vars(module))
         return page_types([*actions().values(), *router.actions]), script
 
@@ -110,7 +110,7 @@ def errors(tmp_path_factory: pytest.TempPathFactory) -> str:
     page = shutil.copytree(PAGE, tmp_path_factory.mktemp("types") / "page")
     types, script = worked_example()
     (page / TYPES_FILE.name).write_text(types, "utf-8")
-    samples = {"rows.js": COMPONENTS, "tips.js": script}
+    samples = {"rows.js": COMPONENTS, "news.js": script}
     samples |= {name: script.replace(*mistake) for name, mistake in MISTAKES.items()}
     for name, text in samples.items():
         (page / name).write_text(text)
@@ -126,4 +126,4 @@ def test_a_wrong_property_of_a_component_fails_the_type_check_at_its_line(errors
 @pytest.mark.slow
 def test_the_worked_example_passes_the_type_check_and_a_wrong_name_fails_it(errors: str):
     assert set(re.findall(r"^(\S+)\(\d", errors, re.MULTILINE)) == {*MISTAKES, "rows.js"}, errors
-    assert "'minutes' does not exist on type 'Tip'" in errors
+    assert "'date' does not exist on type 'Announcement'" in errors
