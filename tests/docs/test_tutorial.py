@@ -23,6 +23,8 @@ TESTS = (
     "tests/transcripts/test_over_solo.py::test_transcript_holds_in_one_process[effort]",
     "tests/bot/web/test_tips.py",
     "tests/bot/commands/test_argument_types.py",
+    "tests/bot/commands/test_registry.py::test_help_menus_and_completion_offer_the_same",
+    "tests/understanding/test_model.py::test_the_examples_reach_every_command_and_argument",
     "tests/undo/test_declarations.py",
     "tests/secrecy/test_markers.py::test_every_command_and_call_is_classified",
 )
