@@ -30,22 +30,29 @@ class Names(Block):
 
 def action_buttons(chat: Chat, usernames: Sequence[str], assignment_id: str = "") -> list[Button]:
     """Each begins a command for exactly these students. `assignment_id` is the list's work, if it has one."""
+    return [*message_buttons(chat, usernames), *arrangement_buttons(chat, usernames, assignment_id)]
+
+
+def message_buttons(chat: Chat, usernames: Sequence[str]) -> list[Button]:
+    """Returns the button for a message to these students, if the user may send one."""
+    if not (usernames and chat.roles & STAFF) or chat.options.past_term:
+        return []
+    students = KEPT_LISTS.word_for(chat.username, usernames)
+    return [button(_("Send a message"), "message", f"students={students}")]
+
+
+def arrangement_buttons(chat: Chat, usernames: Sequence[str], assignment_id: str = "") -> list[Button]:
+    """Returns the buttons for an extension, an excuse and a move, as far as the user may use them."""
     if not usernames or chat.options.past_term:
         return []
     students = KEPT_LISTS.word_for(chat.username, usernames)
     work = [assignment_id] if assignment_id else []
     offers = (
-        (STAFF, button(_("Send a message"), "message", f"students={students}")),
         (MAY_EXTEND, button(_("Grant an extension"), "extend", *work, f"student={students}")),
         (STAFF, button(_("Excuse"), "excuse", *work, f"students={students}")),
         (INSTRUCTORS | ADMINISTRATORS, button(_("Move to a section"), "move", f"students={students}")),
     )
     return [offer for roles, offer in offers if chat.roles & roles]
-
-
-def message_buttons(chat: Chat, usernames: Sequence[str]) -> list[Button]:
-    """Only the button for a message."""
-    return action_buttons(chat, usernames)[:1] if chat.roles & STAFF else []
 
 
 def all_names(names: Mapping[str, str]) -> str:

@@ -30,8 +30,9 @@ from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.roles import GROUP, MAY_ANNOUNCE, STAFF, STUDENTS
 from bot.core.i18n import N_, LazyText, _, ngettext
 from bot.core.messages import Button, Reply, Role
-from bot.core.richtext import quote
+from bot.core.richtext import Content, quote
 from bot.replies import PAGE, WORD_SEARCH, button, card, paginate, read_page, saved_card, searched
+from bot.replies.item_content import ItemContent, item_card
 from bot.replies.publication import hidden_until, publication_buttons, state_badge
 from bot.replies.text_edits import describe_edits
 from bot.settings.materials import MATERIAL_SETTINGS
@@ -45,20 +46,23 @@ EXCERPT_CHARACTERS = 300
 
 
 async def show_announcement(chat: Chat, announcement_id: str) -> Reply:
+    return item_card(await announcement_content(chat, announcement_id))
+
+
+async def announcement_content(chat: Chat, announcement_id: str) -> ItemContent:
     announcement = await chat.lms.get(Announcement, announcement_id)
-    edit = [_edit_button(announcement)] if chat.role is Role.INSTRUCTOR else []
     when = chat.calendar.absolute(announcement.announced_at)
-    return card(
+    details: list[Content] = [*describe_readers(chat, announcement)]
+    if announcement.unpublished:
+        details.append(hidden_until(chat, announcement.publish_at))
+    details.append(quote(announcement.text))
+    details += describe_edits(announcement.edits, chat.calendar)
+    return ItemContent(
         _("Announcement by {author}, {when}", author=announcement.author, when=when),
-        *describe_readers(chat, announcement),
-        *([hidden_until(chat, announcement.publish_at)] if announcement.unpublished else []),
-        quote(announcement.text),
-        *describe_edits(announcement.edits, chat.calendar),
-        buttons=[
-            *edit,
-            menu_button("announcements"),
-            *publication_buttons(chat, announcement.id, _state(announcement)),
-        ],
+        details,
+        actions=[_edit_button(announcement)] if chat.role is Role.INSTRUCTOR else [],
+        back=menu_button("announcements"),
+        more_actions=publication_buttons(chat, announcement.id, _state(announcement)),
     )
 
 

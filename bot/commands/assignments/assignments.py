@@ -1,7 +1,7 @@
 """/assignments: the list with due dates and the student's own state, and single assignments."""
 
 from collections.abc import Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import partial
 from typing import TypedDict
 
@@ -43,6 +43,7 @@ from bot.replies.admissions import own_admission
 from bot.replies.assignment_changes import describe_change
 from bot.replies.due_date_calendar import calendar_file, google_link, outlook_link
 from bot.replies.earlier_files import EARLIER, earlier_button, show_earlier
+from bot.replies.item_content import ItemContent, item_card
 from bot.replies.late_day_lines import late_days_available
 from bot.replies.publication import hidden_until, publication_buttons
 from bot.replies.review_lines import hand_in_notes, review_buttons
@@ -239,15 +240,25 @@ async def _open(chat: Chat, assignment_id: str, values: AssignmentsArgs) -> Repl
     return reply if about else reply.at("assignments", assignment.id)
 
 
-async def assignment_card(
-    chat: Chat, assignment: Assignment, about: str | None = None, *, with_content: bool = True
-) -> Reply:
-    """Without content it is for a place: only its document has the files and the students' instructions, and
-    the place's header has the due date, the points and the state."""
+async def assignment_card(chat: Chat, assignment: Assignment, about: str | None = None) -> Reply:
+    return item_card(await assignment_content(chat, assignment, about))
+
+
+@dataclass(frozen=True, slots=True)
+class AssignmentContent(ItemContent):
+    frequent_actions: Sequence[Button] = ()
+    """Those of the actions that the staff's place keeps in sight."""
+
+
+async def assignment_content(
+    chat: Chat, assignment: Assignment, about: str | None = None, *, for_card: bool = True
+) -> AssignmentContent:
+    """Describes an assignment. A place gets less than the card: its document has the files and the students'
+    instructions, its header has the due date, the points and the state, and a tab has the submissions."""
     chat.opened_id = assignment.id
     is_hidden = chat.role in {Role.STUDENT, Role.GROUP} and not assignment.has_opened
-    files, document = assignment.rules.files if with_content else (), assignment_document(assignment)
-    told: set[str | None] = {about} if with_content else {first_lines.DUE, first_lines.POINTS}
+    files, document = assignment.rules.files if for_card else (), assignment_document(assignment)
+    told: set[str | None] = {about} if for_card else {first_lines.DUE, first_lines.POINTS}
     details: list[Content] = [
         *(
             [_("Withdrawn: it accepts no submissions and does not count toward the total.")]
@@ -256,7 +267,7 @@ async def assignment_card(
         ),
         *_hidden_line(chat, assignment),
         *([_("From a past term: it accepts no work.")] if assignment.past_term else []),
-        await _facts(chat, assignment, told, with_state=with_content and not is_hidden),
+        await _facts(chat, assignment, told, with_state=for_card and not is_hidden),
         *_extended(chat, assignment),
         *late_days_available(assignment),
         *(hand_in_notes(assignment) if chat.role is Role.STUDENT and not assignment.submissions else []),
@@ -279,35 +290,38 @@ async def assignment_card(
     sent, file_buttons = await files_or_buttons(chat, "assignments", assignment.id, assignment.id, files)
     # A student's copy can be smaller than the stored file.
     details.append(Attached([phrases.file_line(each.name, each.size) for each in sent]))
-    instructions = await _instructions(chat, assignment, with_content=with_content)
-    if instructions.lines and with_content:
+    instructions = await _instructions(chat, assignment, for_card=for_card)
+    if instructions.lines and for_card:
         details.append(in_panel(*instructions.lines))
     elif instructions.lines:
         details.append(Listing([Row(_("Instructions as written"), body=lines(*instructions.lines))]))
     elif not (
-        is_hidden
-        or files
-        or (document and not with_content)
-        or assignment.questions
-        or assignment.rules.on_paper
+        is_hidden or files or (document and not for_card) or assignment.questions or assignment.rules.on_paper
     ):
         details.append(_("No instructions."))
-    return card(
+    steps = _next_steps(chat, assignment, with_submissions=for_card)
+    more_actions = []
+    if chat.role in {Role.STUDENT, Role.INSTRUCTOR}:
+        more_actions += review_buttons(assignment)
+    more_actions += await _poll_button(chat, assignment)
+    more_actions += rating_buttons(chat, assignment)
+    if not assignment.past_term:
+        more_actions += publication_buttons(chat, assignment.id, assignment.state)
+    return AssignmentContent(
         first_lines.first_line(chat, assignment, about),
-        *details,
-        buttons=[
+        details,
+        actions=[
             *instructions.links,
             *file_buttons,
             *earlier_button("assignments", assignment),
             *previews,
-            *_next_steps(chat, assignment),
-            *(review_buttons(assignment) if chat.role in {Role.STUDENT, Role.INSTRUCTOR} else []),
-            *await _poll_button(chat, assignment),
-            *rating_buttons(chat, assignment),
-            *([] if assignment.past_term else publication_buttons(chat, assignment.id, assignment.state)),
+            *steps.actions,
         ],
+        back=steps.back,
+        more_actions=more_actions,
         files=[*instructions.pictures, *sent],
         document=document,
+        frequent_actions=steps.frequent,
     )
 
 
@@ -362,12 +376,12 @@ async def _own_team(chat: Chat, assignment: Assignment) -> str | None:
     return None
 
 
-async def _instructions(chat: Chat, assignment: Assignment, *, with_content: bool) -> ShownPage:
+async def _instructions(chat: Chat, assignment: Assignment, *, for_card: bool) -> ShownPage:
     """Staff see a text with hidden parts as it was written, because the markup says which parts those are."""
     text = assignment.instructions
     if chat.role is Role.INSTRUCTOR and student_text(text) != text:
         return ShownPage([quote(text)])
-    return await shown_instructions(chat, assignment) if with_content else ShownPage([])
+    return await shown_instructions(chat, assignment) if for_card else ShownPage([])
 
 
 def _extended(chat: Chat, assignment: Assignment) -> list[str]:
@@ -409,92 +423,110 @@ def column_button(assignment: Assignment) -> Button:
     return button(_("Enter grades"), "gradebook", f"column={assignment.id}").in_page
 
 
-def _next_steps(chat: Chat, assignment: Assignment) -> list[Button]:
-    others = menu_button("assignments")
-    match chat.role:
-        case Role.STUDENT | Role.GROUP:
-            if assignment.questions:
-                # Shows the result after it has closed.
-                return [button(_("Open the quiz"), "quiz", assignment.id).primary, others]
-            steps = [button(_("Hand in"), "submit", assignment.id).primary] if assignment.can_hand_in else []
-            if assignment.can_hand_in and assignment.team_max > 1:
-                steps.append(menu_button("team", assignment.id))
-            return [*steps, others]
-        case Role.INSTRUCTOR if assignment.rules.on_paper and not assignment.withdrawn:
-            enter = [
-                button(_("Enter grades"), "grade", assignment.id).outside_page,
-                column_button(assignment),
-            ]
-            scans = button(
-                _("Scans") if assignment.submissions else _("Upload scans"), "scans", assignment.id
-            )
-            papers = [
-                menu_button("pending", assignment.id).primary,
-                submissions_button(assignment),
-            ]
-            return [
-                *([*papers, *enter] if assignment.submissions else [each.primary for each in enter]),
-                button(_("Grade one student"), "grade", assignment.id).in_page,
-                scans.in_page,
-                *(each.in_page for each in change_buttons(assignment) if not assignment.past_term),
-                button(_("Gradebook"), "gradebook"),
-                others,
-            ]
-        case Role.INSTRUCTOR:
-            return _steps_of_staff(chat, assignment)
-        case _:
-            return [others]
+@dataclass(frozen=True, slots=True)
+class _Steps:
+    actions: Sequence[Button]
+    frequent: Sequence[Button] = ()
+    back: Button | None = None
 
 
-def _steps_of_staff(chat: Chat, assignment: Assignment) -> list[Button]:
-    submissions = [submissions_button(assignment)]
-    if assignment.submissions and not assignment.questions:
-        submissions.append(button(_("Download submissions"), "download", assignment.id))
-    if assignment.autograded:
-        submissions.append(menu_button("tests", assignment.id))
-    if assignment.withdrawn or assignment.past_term:
-        return [*submissions, menu_button("assignments")]
-    if assignment.questions:
-        first = button(_("Results"), "quiz", assignment.id)
+def _next_steps(chat: Chat, assignment: Assignment, *, with_submissions: bool) -> _Steps:
+    if chat.role in {Role.STUDENT, Role.GROUP}:
+        return _Steps(_steps_of_student(assignment), back=menu_button("assignments"))
+    if chat.role is not Role.INSTRUCTOR:
+        return _Steps([], back=menu_button("assignments"))
+    to_submissions = [menu_button("submissions", f"assignment={assignment.id}")] if with_submissions else []
+    if assignment.rules.on_paper and not assignment.withdrawn:
+        return _steps_on_paper(assignment, to_submissions)
+    return _steps_of_staff(chat, assignment, to_submissions)
+
+
+def _steps_of_student(assignment: Assignment) -> list[Button]:
+    if assignment.questions:  # The button shows the result after the quiz has closed.
+        return [button(_("Open the quiz"), "quiz", assignment.id).primary]
+    if not assignment.can_hand_in:
+        return []
+    steps = [button(_("Hand in"), "submit", assignment.id).primary]
+    if assignment.team_max > 1:
+        steps.append(menu_button("team", assignment.id))
+    return steps
+
+
+def _steps_on_paper(assignment: Assignment, to_submissions: Sequence[Button]) -> _Steps:
+    enter = [button(_("Enter grades"), "grade", assignment.id).outside_page, column_button(assignment)]
+    if assignment.submissions:
+        actions = [menu_button("pending", assignment.id).primary, *to_submissions, *enter]
     else:
-        first = menu_button("pending", assignment.id)
-    add_tests = button(_("Add tests"), "tests", assignment.id, "set")
+        actions = [way.primary for way in enter]
+    actions.append(button(_("Grade one student"), "grade", assignment.id).in_page)
+    scans = _("Scans") if assignment.submissions else _("Upload scans")
+    actions.append(button(scans, "scans", assignment.id).in_page)
+    frequent = []
+    if not assignment.past_term:
+        actions += [change.in_page for change in change_buttons(assignment)]
+        frequent.append(_edit_button(assignment))
+    actions.append(button(_("Gradebook"), "gradebook"))
+    frequent.append(column_button(assignment))
+    return _Steps(actions, frequent, menu_button("assignments"))
+
+
+def _steps_of_staff(chat: Chat, assignment: Assignment, to_submissions: Sequence[Button]) -> _Steps:
+    actions = list(to_submissions)
+    if assignment.submissions and not assignment.questions:
+        actions.append(button(_("Download submissions"), "download", assignment.id))
+    if assignment.autograded:
+        actions.append(menu_button("tests", assignment.id))
+    if assignment.withdrawn or assignment.past_term:
+        return _Steps(actions, back=menu_button("assignments"))
+    frequent = [_edit_button(assignment), extension_button(assignment)]
     if not assignment.is_published:
-        tests = menu_button("tests", assignment.id) if assignment.autograded else add_tests.in_page
-        return [
-            *change_buttons(assignment),
-            *([] if assignment.questions else [tests, menu_button("setteams", assignment.id)]),
-            extension_button(assignment),
-            *(submissions[:1] if assignment.submissions else []),
-        ]
-    takes_files = not (assignment.questions or assignment.rules.on_paper or assignment.opens_later)
-    is_timed = assignment.limit_minutes and chat.roles & MAY_EXTEND
-    return [
-        *submissions,
-        first.primary,
-        *([button(_("Who is writing"), "quiz", assignment.id, "step=writers")] if is_timed else []),
-        extension_button(assignment),
-        *change_buttons(assignment),
-        *([button(_("Hand in for a student"), "submitfor", assignment.id)] if takes_files else []),
-        *([] if assignment.autograded or assignment.questions else [add_tests.in_page]),
-    ]
+        return _Steps(_steps_before_publishing(assignment, to_submissions), frequent)
+    if assignment.questions:
+        actions.append(button(_("Results"), "quiz", assignment.id).primary)
+    else:
+        actions.append(menu_button("pending", assignment.id).primary)
+    if assignment.limit_minutes and chat.roles & MAY_EXTEND:
+        actions.append(button(_("Who is writing"), "quiz", assignment.id, "step=writers"))
+    actions.append(extension_button(assignment))
+    actions += change_buttons(assignment)
+    if not (assignment.questions or assignment.opens_later):
+        actions.append(button(_("Hand in for a student"), "submitfor", assignment.id))
+    if not (assignment.autograded or assignment.questions):
+        actions.append(_add_tests_button(assignment))
+    return _Steps(actions, frequent)
 
 
-def submissions_button(assignment: Assignment) -> Button:
-    return menu_button("submissions", f"assignment={assignment.id}")
+def _steps_before_publishing(assignment: Assignment, to_submissions: Sequence[Button]) -> list[Button]:
+    actions = change_buttons(assignment)
+    if not assignment.questions:
+        if assignment.autograded:
+            actions.append(menu_button("tests", assignment.id))
+        else:
+            actions.append(_add_tests_button(assignment))
+        actions.append(menu_button("setteams", assignment.id))
+    actions.append(extension_button(assignment))
+    if assignment.submissions:
+        actions += to_submissions
+    return actions
+
+
+def _add_tests_button(assignment: Assignment) -> Button:
+    return button(_("Add tests"), "tests", assignment.id, "set").in_page
 
 
 def extension_button(assignment: Assignment) -> Button:
     return button(_("Grant an extension"), "extend", assignment.id)
 
 
+def _edit_button(assignment: Assignment) -> Button:
+    return button(_("Edit"), "changequiz" if assignment.questions else "changeassignment", assignment.id)
+
+
 def change_buttons(assignment: Assignment) -> list[Button]:
-    if not assignment.questions:
-        return [button(_("Edit"), "changeassignment", assignment.id)]
-    return [
-        button(_("Edit"), "changequiz", assignment.id),
-        button(_("Dates and rules"), "changeassignment", assignment.id),
-    ]
+    buttons = [_edit_button(assignment)]
+    if assignment.questions:
+        buttons.append(button(_("Dates and rules"), "changeassignment", assignment.id))
+    return buttons
 
 
 async def find_assignment(chat: Chat, assignment_id: str) -> Assignment:

@@ -20,6 +20,7 @@ class Step(NamedTuple):
     reason: str
     """Empty if the button or the state of the assignment says it."""
     button: Button
+    is_regrading: bool = False
 
 
 async def next_step(chat: Chat, assignment: Assignment, stats: Statistics) -> Step | None:
@@ -113,7 +114,7 @@ async def _requests(chat: Chat, assignment: Assignment) -> Step | None:
     if chat.roles & MAY_EXTEND and (held := (await sent_earlier.read_waiting(chat, assignment.id)).total):
         return Step(sent_earlier.headline(held), sent_earlier.list_button())
     if regrades := await regrade_tasks(chat, assignment.id):
-        return Step(regrades[0].line, regrades[0].button)
+        return Step(regrades[0].line, regrades[0].button, is_regrading=True)
     return None
 
 

@@ -2,6 +2,7 @@
 
 from collections.abc import Awaitable, Sequence
 from dataclasses import dataclass
+from enum import Enum, auto
 from typing import Any
 
 from bot.arguments.sections import chosen_sections
@@ -21,6 +22,14 @@ RELEASES_SHOWN = 3
 _FIRST = ListSlice(0, 1)
 
 
+class TaskKind(Enum):
+    """The tasks that the overview treats in a way of their own."""
+
+    GRADING = auto()
+    INBOX = auto()
+    REGRADING = auto()
+
+
 @dataclass(frozen=True, slots=True)
 class Task:
     count: int
@@ -28,6 +37,7 @@ class Task:
     button: Button
     detail: str = ""
     actions: Sequence[Button] = ()
+    kind: TaskKind | None = None
 
 
 def task_list(tasks: Sequence[Task], heading: str = "") -> Listing:
@@ -58,18 +68,26 @@ async def staff_tasks(
     to_grade = ngettext("{count} submission to grade", "{count} submissions to grade", ungraded)
     tasks = [
         *group_tasks(chat, assignments),
-        Task(ungraded, to_grade, menu_button("pending"), actions=[menu_button("gradenext").primary]),
+        Task(
+            ungraded,
+            to_grade,
+            menu_button("pending"),
+            actions=[menu_button("gradenext").primary],
+            kind=TaskKind.GRADING,
+        ),
         *_few([each for each in releases if each.count]),
         *missing,
         Task(
             questions,
             ngettext("{count} question to answer", "{count} questions to answer", questions),
             menu_button("inbox"),
+            kind=TaskKind.INBOX,
         ),
         Task(
             requests,
             ngettext("{count} request for more time", "{count} requests for more time", requests),
             menu_button("inbox"),
+            kind=TaskKind.INBOX,
         ),
         Task(
             forum.needs_review,
@@ -104,7 +122,7 @@ async def _held_tasks(chat: Chat) -> list[Task]:
 async def regrade_tasks(chat: Chat, assignment_id: str = "") -> list[Task]:
     count = await _count(chat.lms.get_part(Regrade, _FIRST, pending=True, assignment_id=assignment_id))
     line = ngettext("{count} regrade request", "{count} regrade requests", count)
-    return [Task(count, line, menu_button("regrades"))] if count else []
+    return [Task(count, line, menu_button("regrades"), kind=TaskKind.REGRADING)] if count else []
 
 
 async def join_tasks(chat: Chat) -> list[Task]:
@@ -189,8 +207,7 @@ def _few(releases: Sequence[Task]) -> Sequence[Task]:
     count = sum(each.count for each in releases)
     line = ngettext("{count} draft grade to release", "{count} draft grades to release", count)
     detail = ngettext("{count} assignment", "{count} assignments", len(releases))
-    # With a page, the bar does not count these drafts as work to grade.
-    return [Task(count, line, button(line, "pending", "page=1"), detail)]
+    return [Task(count, line, button(line, "pending"), detail)]
 
 
 async def _count(reading: Awaitable[Window[Any] | Sequence[Any]]) -> int:

@@ -3,11 +3,15 @@
 from bot.chat import Chat
 from bot.core.i18n import _
 from bot.core.messages import Reply
-from bot.core.richtext import lines
+from bot.core.richtext import Text, lines
 
 
 async def reply(chat: Chat, is_held: bool) -> Reply:
-    """A message that is not held is work, so its words may be about somebody else."""
+    return Reply(await offer_of_help(chat, is_held))
+
+
+async def offer_of_help(chat: Chat, is_held: bool) -> Text:
+    """Says whom to talk to. A message that is not held is work, so its words may be about somebody else."""
     if is_held:
         opening = lines(
             _("I am sorry, that sounds very hard. You do not have to face it alone."),
@@ -18,12 +22,8 @@ async def reply(chat: Chat, is_held: bool) -> Reply:
             _("If these words are about you: I am sorry, and you do not have to face it alone."),
             _("I am only a program, and I alert nobody. Please talk to a person:"),
         )
-    return Reply(
-        lines(
-            opening,
-            await _contact(chat),
-            _("If anybody is in danger now, call your local emergency number."),
-        )
+    return lines(
+        opening, await _contact(chat), _("If anybody is in danger now, call your local emergency number.")
     )
 
 

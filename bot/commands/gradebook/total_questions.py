@@ -1,6 +1,7 @@
 """/progress about=total and goal=: how a student's course total is calculated, and what they still need."""
 
 from collections.abc import Sequence
+from dataclasses import dataclass
 from typing import TypedDict
 
 from bot import arguments
@@ -9,7 +10,16 @@ from bot.arguments.goals import Goal, letters_line, read_goal
 from bot.arguments.letter_scales import exact_percent, scale_in_use
 from bot.arguments.pass_or_fail import score_or_result
 from bot.chat import Chat
-from bot.client import CourseRules, CourseTotal, GroupTotal, LetterScale, NeededScores, Progress, TotalPart
+from bot.client import (
+    CourseRules,
+    CourseTotal,
+    GradeWeights,
+    GroupTotal,
+    LetterScale,
+    NeededScores,
+    Progress,
+    TotalPart,
+)
 from bot.commands.assignments.assignments import ASSIGNMENT, assignment_choices, find_assignment
 from bot.commands.gradebook.course_total import (
     from_groups_to_total,
@@ -118,45 +128,61 @@ async def answer_about_total(chat: Chat, student: str, values: TotalArgs) -> Rep
             _("The instructors have not defined a course total, so I cannot calculate this."),
             buttons=[button(_("Progress"), "progress", *([student] if student else []))],
         )
-    scale = scale_in_use(await chat.lms.get_only(CourseRules))
-    lines: Sequence[Content]
+    if has_goal or values["score"]:
+        answer = await _answer_what_if(chat, student, values)
+    else:
+        answer = await explain_total(chat, student, weights)
+    if student:
+        whose = _("{student} would get this answer:", student=answer.student_name)
+        return card(whose, answer.headline, *answer.details)
+    return card(answer.headline, *answer.details, buttons=[menu_button("grades")])
+
+
+@dataclass(frozen=True, slots=True)
+class TotalAnswer:
+    student_name: str
+    headline: str
+    details: Sequence[Content]
+
+
+async def explain_total(chat: Chat, student: str, weights: GradeWeights | None) -> TotalAnswer:
+    """Says how the student's total is calculated. Raises BadValue."""
     if weights is None:
-        answer = next(iter(await chat.lms.get_all(Progress, student=student)), None)
-        lines = _sum_of_points(answer) if answer else []
-    elif score := values["score"]:
+        progress = next(iter(await chat.lms.get_all(Progress, student=student)), None)
+        return _total_answer(progress, _sum_of_points(progress) if progress else [])
+    scale = scale_in_use(await chat.lms.get_only(CourseRules))
+    progress = await chat.lms.progress_with_parts(student)
+    lines = _calculation(progress, progress.total, scale) if progress and progress.total else []
+    return _total_answer(progress, lines)
+
+
+async def _answer_what_if(chat: Chat, student: str, values: TotalArgs) -> TotalAnswer:
+    """Says what a supposed score would do to the total, or which scores a goal needs. Raises BadValue."""
+    scale = scale_in_use(await chat.lms.get_only(CourseRules))
+    if score := values["score"]:
         assignment_id = await _assignment_id(chat, values["on"])
         with arguments.blaming("goal"):
             aim = read_goal(values["goal"], scale) if values["goal"] else None
-        answer = await chat.lms.progress_with_parts(student, aim.value if aim else None, assignment_id)
+        progress = await chat.lms.progress_with_parts(student, aim.value if aim else None, assignment_id)
         scores = {assignment_id: score}
         for row in further_rows(values["also"]):
             scores.setdefault(ASSIGNMENT.parse(row.get("on", "")), parse_score(row.get("score", "")))
-        lines = await supposed_lines(chat, student, answer, scores) if answer else []
-        if answer and aim:
-            lines = [
-                *lines,
-                *(line for line in _needed_lines(answer, aim, assignment_id) if line not in lines),
-            ]
-    elif has_goal:
-        with arguments.blaming("goal"):
-            goal = read_goal(values["goal"] or "", scale)
-        assignment_id = await _assignment_id(chat, values["on"])
-        answer = await chat.lms.progress_with_parts(student, goal.value, assignment_id)
-        lines = _needed_lines(answer, goal, assignment_id) if answer else []
-    else:
-        answer = await chat.lms.progress_with_parts(student)
-        lines = _calculation(answer, answer.total, scale) if answer and answer.total else []
-    if answer is None or not lines:
+        lines = await supposed_lines(chat, student, progress, scores) if progress else []
+        if progress and aim:
+            lines += [line for line in _needed_lines(progress, aim, assignment_id) if line not in lines]
+        return _total_answer(progress, lines)
+    with arguments.blaming("goal"):
+        goal = read_goal(values["goal"] or "", scale)
+    assignment_id = await _assignment_id(chat, values["on"])
+    progress = await chat.lms.progress_with_parts(student, goal.value, assignment_id)
+    return _total_answer(progress, _needed_lines(progress, goal, assignment_id) if progress else [])
+
+
+def _total_answer(progress: Progress | None, lines: Sequence[Content]) -> TotalAnswer:
+    if progress is None or not lines:
         raise BadValue(_("The course has just changed. Please ask again."))
-    if student:
-        return card(_("{student} would get this answer:", student=answer.student_name), *lines)
-    return card(str(lines[0]), *lines[1:], buttons=[menu_button("grades")])
-
-
-async def own_calculation(chat: Chat) -> Reply:
-    return await answer_about_total(
-        chat, "", TotalArgs(about="total", goal=None, on=None, score=None, also=None)
-    )
+    headline, *details = lines
+    return TotalAnswer(progress.student_name, str(headline), details)
 
 
 async def _assignment_id(chat: Chat, work: str | None) -> str:

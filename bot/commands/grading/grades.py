@@ -1,8 +1,8 @@
 """/grades, /regrade and /regrades: grades with their feedback, and requests to change them."""
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import partial
 from typing import TypedDict
 
@@ -35,8 +35,8 @@ from bot.core.declarations.listeners import with_item
 from bot.core.declarations.roles import STAFF, STUDENTS
 from bot.core.errors import BadArgument, unless_failed
 from bot.core.i18n import N_, _, ngettext
-from bot.core.messages import Button, Reply, Role
-from bot.core.richtext import Text, bold, lines, quote
+from bot.core.messages import Button, Document, OutgoingFile, Reply, Role
+from bot.core.richtext import Content, Text, bold, lines, quote
 from bot.replies import (
     FILE_NUMBER,
     NAME_SEARCH,
@@ -121,7 +121,14 @@ async def _one_grade(chat: Chat, wanted: str, newest: Mapping[str, Grade], value
     if values["file"]:
         back = menu_button("grades")
         return await file_card(chat, grade.id, grade.files, values["file"], back)
-    return (await grade_card(chat, grade)).at("grades", wanted)
+    content = await grade_content(chat, grade)
+    return card(
+        content.title,
+        *content.details,
+        buttons=[*content.links, *content.commented_pdf, *content.actions, menu_button("grades")],
+        files=content.files,
+        document=content.document,
+    ).at("grades", wanted)
 
 
 def _selected_grades(chat: Chat, grades: Iterable[Grade], values: GradesArgs) -> Reply:
@@ -196,45 +203,71 @@ async def _what_is_graded(chat: Chat, newest: Mapping[str, Submission], grades: 
     )
 
 
-async def grade_card(chat: Chat, grade: Grade) -> Reply:
+@dataclass(frozen=True, slots=True)
+class GradeContent:
+    """What a student sees of a grade, on the card and in the place."""
+
+    title: str
+    details: Sequence[Content]
+    links: Sequence[Button]
+    """They lead to the files of the feedback, and to the scanned paper."""
+    has_paper: bool
+    commented_pdf: Sequence[Button]
+    actions: Sequence[Button]
+    files: Sequence[OutgoingFile]
+    document: Document | None
+
+
+async def grade_content(chat: Chat, grade: Grade) -> GradeContent:
     chat.opened_id = grade.id
     assignment = await chat.lms.get(Assignment, grade.assignment_id)
-    files, file_buttons = await files_or_buttons(chat, "grades", grade.assignment_id, grade.id, grade.files)
-    is_zero_without_work = grade.recorded and not (grade.earned or grade.excused or assignment.rules.on_paper)
-    requests = [each for each in await chat.lms.get_all(Regrade) if each.assignment_id == grade.assignment_id]
-    waiting = next((each for each in requests if not each.resolved), None)
-    rows = [replace(_regrade_row(chat, each), title=_("Regrade request")) for each in requests]
-    new_request = (
-        [] if grade.regrade_closed else [button(_("Request a regrade"), "regrade", grade.assignment_id)]
-    )
+    files, links = await files_or_buttons(chat, "grades", grade.assignment_id, grade.id, grade.files)
     has_paper = assignment.rules.on_paper and not grade.recorded
-    return card(
+    if has_paper:
+        links.append(button(_("Your paper"), "submissions", grade.id))
+    requests = [each for each in await chat.lms.get_all(Regrade) if each.assignment_id == grade.assignment_id]
+    waiting = next((request for request in requests if not request.resolved), None)
+
+    details: list[Content] = []
+    if requests:
+        rows = [replace(_regrade_row(chat, request), title=_("Regrade request")) for request in requests]
+        details.append(Listing(rows))
+    details += _grade_lines(chat, grade, assignment)
+    if not waiting:
+        details += regrade_deadline(grade, chat.calendar)
+    details += await own_admission(chat, grade.assignment_id)
+
+    actions = []
+    if waiting:
+        actions += _request_buttons(waiting, chat.role)
+    elif not grade.regrade_closed:
+        actions.append(button(_("Request a regrade"), "regrade", grade.assignment_id))
+    actions += review_buttons(assignment)
+    return GradeContent(
         f"{grade.assignment_label}, {grade_points(grade)}",
-        *([Listing(rows)] if rows else []),
-        *([_("It was not handed in here.")] if is_zero_without_work else []),
-        *late_days_spent(grade.late_days),
-        *([_("The best attempt counts")] if assignment.rules.best_attempt else []),
-        *grade_details(grade, assignment.rules.rubric, with_files=False, mark_button=mark_button),
-        facts(
-            (
-                _("Graded by"),
-                _("the tests") if is_from_tests(grade) else name_list([*grade.other_graders, grade.grader]),
-            ),
-            (_("Graded on"), chat.calendar.absolute(grade.graded_at)),
-        ),
-        *([] if waiting else regrade_deadline(grade, chat.calendar)),
-        *await own_admission(chat, grade.assignment_id),
-        buttons=[
-            *file_buttons,
-            *([button(_("Your paper"), "submissions", grade.id)] if has_paper else []),
-            *commented_pdf_buttons(grade),
-            *(_request_buttons(waiting, chat.role) if waiting else new_request),
-            *review_buttons(assignment),
-            menu_button("grades"),
-        ],
-        files=files,
-        document=commented_document(grade),
+        details,
+        links,
+        has_paper,
+        commented_pdf_buttons(grade),
+        actions,
+        files,
+        commented_document(grade),
     )
+
+
+def _grade_lines(chat: Chat, grade: Grade, assignment: Assignment) -> list[Content]:
+    """Says how the grade came about, and who has given it."""
+    details: list[Content] = []
+    if grade.recorded and not (grade.earned or grade.excused or assignment.rules.on_paper):
+        details.append(_("It was not handed in here."))
+    details += late_days_spent(grade.late_days)
+    if assignment.rules.best_attempt:
+        details.append(_("The best attempt counts"))
+    details += grade_details(grade, assignment.rules.rubric, with_files=False, mark_button=mark_button)
+    graders = _("the tests") if is_from_tests(grade) else name_list([*grade.other_graders, grade.grader])
+    graded_on = chat.calendar.absolute(grade.graded_at)
+    details.append(facts((_("Graded by"), graders), (_("Graded on"), graded_on)))
+    return details
 
 
 async def _graded_assignments(chat: Chat, values: object) -> list[Choice]:

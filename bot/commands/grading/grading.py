@@ -410,7 +410,10 @@ async def pending(chat: Chat, values: PendingArgs) -> Reply:
         *searched(words),
         one_per_team=True,
     )
-    notes, buttons = await grading_state(chat, wanted, shown.total)
+    state = await grading_state(chat, wanted, shown.total)
+    buttons = list(state.buttons)
+    if not (shown.total or state.has_drafts):
+        buttons.append(menu_button("submissions"))
     to_grade = ngettext("{count} submission to grade", "{count} submissions to grade", shown.total)
     reply = shown.card(
         to_grade if shown.total else nobody_matches(words) if words else _("Nothing to grade."),
@@ -419,11 +422,20 @@ async def pending(chat: Chat, values: PendingArgs) -> Reply:
         buttons=buttons,
     )
     # Added afterwards, so that the buttons for a release stay last.
-    return replace(reply, text=lines(reply.text, *notes)).at("pending", wanted, words)
+    return replace(reply, text=lines(reply.text, *state.notes)).at("pending", wanted, words)
 
 
-async def grading_state(chat: Chat, wanted: str, ungraded: int) -> tuple[list[Content], list[Button]]:
-    """The shares, the drafts and the next steps, of the assignment `wanted` or of all."""
+@dataclass(frozen=True, slots=True)
+class GradingState:
+    """What the card and the place have beside the list of work to grade."""
+
+    notes: Sequence[Content]
+    buttons: Sequence[Button]
+    has_drafts: bool
+
+
+async def grading_state(chat: Chat, wanted: str, ungraded: int) -> GradingState:
+    """Reads the shares, the draft grades and the next steps, of the assignment `wanted` or of all."""
     shares = await shares_of(chat, wanted) if wanted else []
     assignments = await _listed_assignments(chat, wanted)
     unreleased = [(each, count) for each in assignments if (count := await drafts_of(chat, each))]
@@ -433,11 +445,11 @@ async def grading_state(chat: Chat, wanted: str, ungraded: int) -> tuple[list[Co
         releases = [releases[0].primary]
     sent, sent_buttons = await sent_earlier.waiting(chat, wanted)
     drafts = [_drafts_row(*each, release) for each, release in zip(unreleased, releases, strict=True)]
-    return [*partly, *shares, *sent, Listing(drafts, _("Not released yet"))], [
-        *([menu_button("gradenext", *filter(None, [wanted])).primary] if ungraded or shares else []),
-        *sent_buttons,
-        *(releases if releases or ungraded else [menu_button("submissions")]),
-    ]
+    notes: list[Content] = [*partly, *shares, *sent, Listing(drafts, _("Not released yet"))]
+    buttons = []
+    if ungraded or shares:
+        buttons.append(menu_button("gradenext", *filter(None, [wanted])).primary)
+    return GradingState(notes, [*buttons, *sent_buttons, *releases], has_drafts=bool(releases))
 
 
 def waiting_by_assignment(chat: Chat, waiting: Sequence[Submission], words: str) -> list[Listing]:

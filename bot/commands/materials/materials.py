@@ -3,7 +3,7 @@
 import asyncio
 from collections.abc import Sequence
 from contextlib import nullcontext
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
@@ -61,7 +61,7 @@ from bot.core.declarations.roles import GROUP, MAY_PUBLISH, SIGNED_IN
 from bot.core.errors import unless_failed
 from bot.core.files.file_content import for_screening
 from bot.core.i18n import N_, _, ngettext
-from bot.core.messages import Button, FileRef, OutgoingFile, Reply, Role
+from bot.core.messages import Button, Document, FileRef, OutgoingFile, Reply, Role
 from bot.core.previews.effects import Preview, report, several_writes
 from bot.core.previews.rehearsal import rehearse
 from bot.core.richtext import Content, italic
@@ -187,7 +187,7 @@ async def _open(chat: Chat, material_id: str, earlier: int | None, spot: Spot | 
     if chat.role is Role.STUDENT:
         await unless_failed(chat.lms.post(chat.request_id, NewReading(material_id=material.id)))
     chat.opened_id = material.id
-    display, removed = Display(chat, material), await _hidden_part_lines(chat, material)
+    display, content = Display(chat, material), await material_content(chat, material)
     opens_as_text = material.file is None or format_of(material.file.name) in _OPEN_AS_TEXT
     pages = await display.pages() if opens_as_text else []
     address = f"{material.id}/{spot.in_address}" if spot else material.id
@@ -195,49 +195,56 @@ async def _open(chat: Chat, material_id: str, earlier: int | None, spot: Spot | 
         number = _page_read(chat, material.id)
         if spot:
             number = page_at(spot, material.text, [text_of(page).plain for page in pages])
-        return (await _page(chat, material, display, pages, number, removed)).at("materials", address)
+        return (await _page(chat, material, display, pages, number, content.removed)).at("materials", address)
     shown = await display.show(pages[0] if pages else [])
     read = button(_("Read the text"), "materials", f"text={_page_read(chat, material.id)}", material.id)
     reply = card(
-        phrases.item_label(material.id, material.title),
-        *_details(chat, material, is_attached=True),
-        *removed,
+        content.title,
+        *content.details,
+        *content.removed,
         in_panel(*shown.lines),
         buttons=[
             *([read.primary] if material.text and not opens_as_text else []),
             *shown.links,
-            *_staff_buttons(chat, material, removed),
+            *content.actions,
             menu_button("materials"),
-            *_captions_buttons(chat.role, material),
+            *content.captions_actions,
         ],
         files=[*shown.pictures, *await _original(chat, material)],
-        document=material_document(material),
+        document=content.document,
     )
     if spot and material.file and not opens_as_text:
         reply = await with_spot(chat, reply, spot, material.id, material.file, material.text)
     return reply.at("materials", address)
 
 
-async def material_facts(chat: Chat, material: Material) -> Reply:
-    """The card without the text and the file, which its document has."""
-    removed, document = await _hidden_part_lines(chat, material), material_document(material)
-    return card(
+@dataclass(frozen=True, slots=True)
+class MaterialContent:
+    """What the card and the place of a material have beside its text and its file."""
+
+    title: str
+    details: Sequence[Content]
+    removed: Sequence[str]
+    """For staff: what the students' copy lacks."""
+    actions: Sequence[Button]
+    captions_actions: Sequence[Button]
+    document: Document | None
+
+
+async def material_content(chat: Chat, material: Material) -> MaterialContent:
+    removed = await _hidden_part_lines(chat, material)
+    return MaterialContent(
         phrases.item_label(material.id, material.title),
-        *_details(chat, material, is_attached=True),
-        *removed,
-        *([] if document else [material.text]),
-        buttons=[*_captions_buttons(chat.role, material), *_staff_buttons(chat, material, removed)],
-        document=document,
+        _details(chat, material, is_attached=True),
+        removed,
+        actions=[
+            *_preview_button(material, removed),
+            *earlier_button("materials", material),
+            *publication_buttons(chat, material.id, material.state),
+        ],
+        captions_actions=_captions_buttons(chat.role, material),
+        document=material_document(material),
     )
-
-
-def _staff_buttons(chat: Chat, material: Material, removed: Sequence[str]) -> list[Button]:
-    earlier = earlier_button("materials", material)
-    return [
-        *_preview_button(material, removed),
-        *earlier,
-        *publication_buttons(chat, material.id, material.state),
-    ]
 
 
 def _captions_buttons(role: Role, material: Material) -> list[Button]:

@@ -20,7 +20,7 @@ from bot.client import (
     Week,
 )
 from bot.commands.announcements.news import LATELY
-from bot.commands.assignments.staff_tasks import Task, join_tasks, staff_tasks, task_list
+from bot.commands.assignments.staff_tasks import Task, TaskKind, join_tasks, staff_tasks, task_list
 from bot.commands.course.terms import latest_term_name
 from bot.commands.overview.hints import hints_for
 from bot.commands.overview.layout import overview_reply
@@ -87,7 +87,7 @@ async def _teaching(chat: Chat) -> Screen:
         Listing(await _coming(chat, assignments, weeks, outstanding), _("Coming up")),
         buttons=_shortcuts(),
     )
-    to_grade = sum(each.count for each in tasks if each.button.data == "pending")
+    to_grade = sum(task.count for task in tasks if task.kind is TaskKind.GRADING)
     course, of_class = _("Course"), _("Class")
     places = (
         Place(menu_button("questions"), forum.waiting),
@@ -226,10 +226,10 @@ async def _administering(chat: Chat) -> Screen:
 async def _opening_directly(chat: Chat, task: Task, forum: Forum) -> Task:
     """A task that would open a list of one item opens that item."""
     opener, first = task.button, ListSlice(0, 1)
-    if opener.data == "inbox" and forum.unanswered == 1:
+    if task.kind is TaskKind.INBOX and forum.unanswered == 1:
         for thread in (await read_waiting(chat, first)).items:
             opener = thread_button(thread.id)
-    elif opener.data == "regrades" and task.count == 1:
+    elif task.kind is TaskKind.REGRADING and task.count == 1:
         for request in (await chat.lms.get_part(Regrade, first, pending=True)).items:
             opener = button(task.line, "gradenext", f"request={request.id}")
     return replace(task, button=opener)

@@ -75,6 +75,13 @@ _IN_THREADS = frozenset(
 class _Dated:
     row: Row
     at: datetime
+    place: str
+    item: str
+
+
+def look_key(place: str, item: str) -> str:
+    """Returns the key of ChatState.looked_at for one item. The key of the whole list is the place's name."""
+    return f"{place}:{item}"
 
 
 class StudentOverview:
@@ -172,8 +179,7 @@ class StudentOverview:
         assignments = [each for each in assignments if _takes_work(each)]
 
         def is_new(each: _Dated) -> bool:
-            data = each.row.button.data if each.row.button else ""
-            seen = max(looked_at.get(data, 0.0), looked_at.get(data.partition(":")[0], 0.0))
+            seen = max(looked_at.get(look_key(each.place, each.item), 0.0), looked_at.get(each.place, 0.0))
             return elapsed(each.at, now) <= LATELY and seen < each.at.timestamp()
 
         def news(heading: str, found: Iterable[_Dated]) -> Listing:
@@ -181,17 +187,30 @@ class StudentOverview:
             first = sorted(recent, key=lambda each: (is_new(each), each.at), reverse=True)[:NEWS_SHOWN]
             return Listing([_marked(each.row) if is_new(each) else each.row for each in first], heading)
 
-        graded = [_Dated(grade_row(each, EXCERPT_CHARACTERS), released_at(each)) for each in grades]
+        graded = [
+            _Dated(grade_row(each, EXCERPT_CHARACTERS), released_at(each), "grades", each.assignment_id)
+            for each in grades
+        ]
         announced = (
-            _Dated(announcement_row(chat, each, EXCERPT_CHARACTERS), each.announced_at)
+            _Dated(
+                announcement_row(chat, each, EXCERPT_CHARACTERS), each.announced_at, "announcements", each.id
+            )
             for each in announcements
         )
         answers = (
-            _Dated(answer_row(each, EXCERPT_CHARACTERS), each.at) for each in answered if not each.is_message
+            _Dated(answer_row(each, EXCERPT_CHARACTERS), each.at, "questions", each.id)
+            for each in answered
+            if not each.is_message
         )
-        messages = (_Dated(answer_row(message), message.at) for message in answered if message.is_message)
+        messages = (
+            _Dated(answer_row(message), message.at, "questions", message.id)
+            for message in answered
+            if message.is_message
+        )
         heading, listed = _this_week(materials, now)
-        to_read = [_Dated(material_row(each, heading), each.published_at) for each in listed]
+        to_read = [
+            _Dated(material_row(each, heading), each.published_at, "materials", each.id) for each in listed
+        ]
         material_rows = [_marked(each.row) if is_new(each) else each.row for each in to_read]
         is_behind = any(each.is_missing for each in assignments)
         held = await self._held.get(lambda: with_held_work(chat)) if is_behind else frozenset[str]()

@@ -5,7 +5,7 @@ from collections.abc import Mapping
 from bot.chat import Chat
 from bot.client import Announcement, Event, Material, Thread, Week
 from bot.commands.overview.for_staff import StaffOverview
-from bot.commands.overview.for_students import ABOUT_THREADS, StudentOverview
+from bot.commands.overview.for_students import ABOUT_THREADS, StudentOverview, look_key
 from bot.core.declarations.overview import TOPICS, Overview
 from bot.core.messages import Role
 from protos.rules.topics import TOPIC_OF_EVENT
@@ -37,10 +37,10 @@ def topics(event: Event) -> tuple[str, ...]:
 
 
 def subject(command: str, words: Mapping[str, str]) -> str:
-    """The data of the button that shows the same. A list of questions shows no answer."""
+    """Returns the key of ChatState.looked_at for this call. A list of questions shows no answer."""
     if command not in ITEM_ARGS:
         return ""
     item = words.get(ITEM_ARGS[command], "").upper()
     if item[1:].isdecimal() and len(item) <= _SUBJECT_CHARACTERS_MAX:
-        return f"{command}:{item}"
+        return look_key(command, item)
     return "" if item or command == "questions" else command

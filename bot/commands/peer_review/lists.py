@@ -15,11 +15,23 @@ from bot.commands.peer_review.reviewing import next_review_button
 from bot.commands.peer_review.scores import out_of, review_body
 from bot.commands.routing import menu_button
 from bot.core import phrases
-from bot.core.blocks import SEPARATOR, Badge, Cell, Column, FactPair, Listing, Narrow, Row, Tone, facts
+from bot.core.blocks import (
+    SEPARATOR,
+    Badge,
+    Cell,
+    Column,
+    Fact,
+    FactPair,
+    Facts,
+    Listing,
+    Narrow,
+    Row,
+    Tone,
+    facts,
+)
 from bot.core.declarations.roles import STAFF, STUDENTS
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role
-from bot.core.richtext import Content
 from bot.replies import PAGE, button, paginate
 from bot.replies.review_lines import (
     add_reviewer_button,
@@ -34,9 +46,16 @@ HeadedRow = tuple[str, Row]
 
 
 @dataclass(frozen=True, slots=True)
+class ReviewSummary:
+    state: Sequence[str] = ()
+    figures: Sequence[Fact] = ()
+    notes: Sequence[str] = ()
+
+
+@dataclass(frozen=True, slots=True)
 class ReviewList:
     title: str
-    summary: Sequence[Content]
+    summary: ReviewSummary
     rows: Sequence[HeadedRow]
     buttons: Sequence[Button]
     parent: Button
@@ -78,7 +97,7 @@ def _of_course(chat: Chat, assignments: Sequence[Assignment]) -> ReviewList:
     rows = [review_row(each, chat.calendar) for each in assignments]
     return ReviewList(
         _("Peer reviews"),
-        [] if assignments else [_("No assignment has peer review.")],
+        ReviewSummary([] if assignments else [_("No assignment has peer review.")]),
         [("", replace(row, cells=[Cell(when=row.when), Cell(" · ".join(row.details))])) for row in rows],
         []
         if chat.role is Role.STUDENT
@@ -90,13 +109,13 @@ def _of_course(chat: Chat, assignments: Sequence[Assignment]) -> ReviewList:
 
 def _of_assignment(
     assignment: Assignment,
-    summary: Sequence[Content],
+    summary: ReviewSummary,
     rows: Sequence[HeadedRow],
     buttons: Sequence[Button],
     columns: Sequence[Column] = (),
 ) -> ReviewList:
     if not assignment.rules.reviews:
-        summary = [_("{assignment} has no peer review.", assignment=assignment.label)]
+        summary = ReviewSummary([_("{assignment} has no peer review.", assignment=assignment.label)])
     title = _("Peer reviews: {assignment}", assignment=assignment.label)
     return ReviewList(title, summary, rows, buttons, open_button(assignment), columns, _("Peer reviews"))
 
@@ -142,13 +161,14 @@ async def _for_student(chat: Chat, assignment: Assignment) -> ReviewList:
         rows.append((_("Written by you"), row))
     if unfinished := next((each for each in reviews if each.editable and not each.sent), None):
         buttons = [button(_("Continue your review"), "review", unfinished.id).primary]
-    summary: list[Content] = [_state(chat, assignment), facts(_deadline(chat, assignment))]
+    notes = []
     if received and assignment.maximum:
-        summary.append(_("Points from peer reviews are not your grade."))
+        notes.append(_("Points from peer reviews are not your grade."))
     elif assignment.submissions and assignment.past_due and not received:
-        summary.append(_("Your work has no review yet."))
+        notes.append(_("Your work has no review yet."))
     if assignment.can_hand_in and not (assignment.submissions or assignment.questions):
         buttons = [button(_("Hand in"), "submit", assignment.id).primary]
+    summary = ReviewSummary([_state(chat, assignment)], facts(_deadline(chat, assignment)).facts, notes)
     return _of_assignment(assignment, summary, rows, buttons, _review_columns())
 
 
@@ -179,7 +199,8 @@ async def _for_staff(chat: Chat, assignment: Assignment) -> ReviewList:
     if not (written or expected):
         begins = _("Students review after the due date, {due}.", due=chat.calendar.deadline(assignment.due))
         if not (assignment.rules.reviews and assignment.past_due):
-            return _of_assignment(assignment, [begins, facts(_deadline(chat, assignment))], [], buttons)
+            summary = ReviewSummary([begins], facts(_deadline(chat, assignment)).facts)
+            return _of_assignment(assignment, summary, [], buttons)
     works = [_work_row(work, assignment) for work in report.works]
     urgent = sum(work.disputed or work.too_few for work in report.works)
     behind = [
@@ -187,7 +208,7 @@ async def _for_staff(chat: Chat, assignment: Assignment) -> ReviewList:
         for each in sorted(report.reviewers, key=lambda each: by_family_name(each.student_name))
         if each.written < each.expected
     ]
-    summary = facts(
+    figures = facts(
         (_("Reviews written"), f"{written} / {expected}"),
         (_("Work with too few reviews"), str(sum(work.too_few for work in report.works))),
         _deadline(chat, assignment),
@@ -198,9 +219,8 @@ async def _for_staff(chat: Chat, assignment: Assignment) -> ReviewList:
         Column(_("Points given"), narrow=Narrow.HIDDEN),
         Column(_("Median"), True, Narrow.BESIDE),
     ]
-    return _of_assignment(
-        assignment, [summary], [*works[:urgent], *behind, *works[urgent:]], buttons, columns
-    )
+    rows = [*works[:urgent], *behind, *works[urgent:]]
+    return _of_assignment(assignment, ReviewSummary(figures=figures.facts), rows, buttons, columns)
 
 
 def _reviewer_row(name: str, written: int, expected: int) -> Row:
@@ -253,7 +273,7 @@ async def _of_work(chat: Chat, work: Submission) -> ReviewList:
             received.append((_("Reviews received"), _with_hiding(review.reviewer_name, review)))
     return ReviewList(
         _("Peer reviews: {assignment}", assignment=submission_label(work, for_staff=True)),
-        [] if received else [_("This work has no review yet.")],
+        ReviewSummary([] if received else [_("This work has no review yet.")]),
         [*received, *written],
         [add_reviewer_button(work.id), button(_("Open the work"), "submissions", work.id)],
         reviews_button(work.assignment_id),
@@ -286,9 +306,12 @@ async def list_reviews(chat: Chat, values: ReviewsArgs) -> Reply:
     item_id = values["assignment"] or ""
     found = await review_list(chat, item_id)
     shown = paginate(found.rows, values["page"], "reviews", *filter(None, [item_id]))
+    figures = [Facts(found.summary.figures)] if found.summary.figures else []
     reply = shown.card(
         found.title,
-        *found.summary,
+        *found.summary.state,
+        *figures,
+        *found.summary.notes,
         *listings(shown.items, found.columns),
         buttons=[*found.buttons, found.parent],
     )

@@ -23,6 +23,7 @@ from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply
 from bot.replies import PAGE, button, card, read_page, saved_card
+from bot.replies.item_content import ItemContent, item_card
 from bot.replies.links import ShownLinks
 from protos.limits import DISPLAY_NAME_CHARACTERS_MAX
 
@@ -149,7 +150,7 @@ async def list_users(chat: Chat, values: UsersArgs) -> Reply:
     who = values["who"] or ""
     # The field of the list sends a page: whoever searches there for "ben" means every Ben.
     if who and not values["page"] and (user := await chat.lms.get_first(User, person=who.lower())):
-        return user_card(chat, user).at("users", user.username)
+        return item_card(user_content(chat, user)).at("users", user.username)
     shown = await read_page(
         lambda part: chat.lms.get_part(User, part, words=who),
         values["page"],
@@ -175,7 +176,7 @@ async def list_users(chat: Chat, values: UsersArgs) -> Reply:
     ).at("users", words=who)
 
 
-def user_card(chat: Chat, user: User) -> Reply:
+def user_content(chat: Chat, user: User) -> ItemContent:
     own = user.username == chat.username
     buttons: list[Button] = []
     if not user.disabled:
@@ -186,15 +187,9 @@ def user_card(chat: Chat, user: User) -> Reply:
         buttons.append(button(_("Enable"), "enable", user.username))
     elif not own:
         buttons.append(button(_("Disable"), "disable", user.username).dangerous)
-    return card(
-        user.display_name,
-        _user_facts(user, with_name=False),
-        buttons=[
-            *buttons,
-            button(_("Rename"), "rename", user.username),
-            menu_button("audit", user.username),
-        ],
-    )
+    buttons.append(button(_("Rename"), "rename", user.username))
+    buttons.append(menu_button("audit", user.username))
+    return ItemContent(user.display_name, [_user_facts(user, with_name=False)], buttons)
 
 
 class DisableArgs(TypedDict):

@@ -3,9 +3,9 @@
 from bot import arguments
 from bot.chat import Chat
 from bot.client import Announcement
-from bot.commands.announcements.announcements import show_announcement, whole_row
+from bot.commands.announcements.announcements import announcement_content, whole_row
 from bot.commands.places import router
-from bot.commands.places.views import Empty, PlaceRequest, PlaceView, card_view, has_more, name_term
+from bot.commands.places.views import Empty, PlaceRequest, PlaceView, has_more, item_view, name_term
 from bot.commands.routing import menu_button
 from bot.core.blocks import Listing
 from bot.core.declarations.roles import STAFF, STUDENTS
@@ -17,7 +17,7 @@ from bot.replies import PAGE_ITEMS, button
 @router.query("announcements", STUDENTS | STAFF, adapt=name_term)
 async def announcements(chat: Chat, request: PlaceRequest) -> PlaceView:
     if request.item:
-        return card_view(await show_announcement(chat, request.item), menu_button("announcements"))
+        return item_view(await announcement_content(chat, request.item), menu_button("announcements"))
     everything, part = (await chat.lms.get_all(Announcement))[::-1], request.rows()
     found = [each for each in everything if arguments.has_words(request.words, each.text, each.author)]
     write = button(_("Write an announcement"), "announce").primary if chat.role is Role.INSTRUCTOR else None

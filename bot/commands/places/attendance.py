@@ -27,12 +27,11 @@ async def attendance(chat: Chat, request: PlaceRequest) -> PlaceView:
     if is_lecture:
         return replace(view, checklist=item, groups=[Listing(found.rows[part.skip : part.skip + part.size])])
     is_of_class = not item and chat.role is not Role.STUDENT
-    sentences = [each for each in found.summary if isinstance(each, str)]
     view = replace(
         view,
-        details=details(*(each for each in found.summary if not isinstance(each, str))),
-        facts=sentences if found.rows else [],
-        empty=Empty(_("No meetings yet"), " ".join(sentences) if is_of_class else ""),
+        details=details(*found.side_lists),
+        facts=found.summary if found.rows else [],
+        empty=Empty(_("No meetings yet"), " ".join(found.summary) if is_of_class else ""),
         groups=[Listing(found.rows[part.skip : part.skip + part.size], columns=found.columns)],
         has_more=has_more(part, len(found.rows)),
     )

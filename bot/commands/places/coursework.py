@@ -5,15 +5,16 @@ from dataclasses import replace
 from bot.arguments import spelling
 from bot.chat import Chat
 from bot.client import Assignment, ListSlice, Material, SearchHit
-from bot.commands.materials.materials import material_facts
+from bot.commands.materials.materials import material_content
 from bot.commands.materials.outline import read_outline
 from bot.commands.materials.overview import material_groups
 from bot.commands.materials.search import hit_rows
 from bot.commands.places import router
 from bot.commands.places.assignment_list import assignment_list
-from bot.commands.places.assignment_page import assignment_page, with_threads
+from bot.commands.places.assignment_page import assignment_page
 from bot.commands.places.offline import can_be_kept
-from bot.commands.places.views import Empty, PlaceRequest, PlaceView, card_view, has_more, name_term
+from bot.commands.places.views import Empty, PlaceRequest, PlaceView, details, has_more, name_term
+from bot.commands.questions.thread_lists import threads_about
 from bot.commands.routing import menu_button
 from bot.core.blocks import Listing
 from bot.core.declarations.roles import MAY_PUBLISH, SIGNED_IN
@@ -33,14 +34,12 @@ async def assignments(chat: Chat, request: PlaceRequest) -> PlaceView:
 @router.query("materials", SIGNED_IN, adapt=name_term)
 async def materials(chat: Chat, request: PlaceRequest) -> PlaceView:
     if request.item:
-        material = await chat.lms.get(Material, request.item)
-        card = await material_facts(chat, material)
-        view = await with_threads(chat, card_view(card, menu_button("materials")), request.item)
-        return replace(view, can_be_kept=can_be_kept(material), notes_look=chat.role is Role.STUDENT)
-    adding = [menu_button("upload"), button(_("Sync a folder"), "sync")]
+        return await _material(chat, await chat.lms.get(Material, request.item))
+    upload, sync = menu_button("upload"), button(_("Sync a folder"), "sync")
+    is_staff = chat.role is Role.INSTRUCTOR
     view = PlaceView(
         _("Materials"),
-        buttons=adding if chat.role is Role.INSTRUCTOR else [],
+        buttons=[upload, sync] if is_staff else [],
         search=_("Search the course"),
         notes_look=chat.role is Role.STUDENT,
     )
@@ -50,11 +49,29 @@ async def materials(chat: Chat, request: PlaceRequest) -> PlaceView:
     groups = await material_groups(chat, found, await chat.lms.get_all(Assignment))
     empty = Empty(_("No materials yet"), _("Slides, readings and recordings will appear here."))
     view = replace(view, groups=groups, empty=empty)
-    if found and view.buttons:  # An empty page has its own first step.
-        view = replace(view, buttons=[adding[0].primary, *adding[1:]])
+    if found and is_staff:  # An empty page has its own first step.
+        view = replace(view, buttons=[upload.primary, sync])
     if chat.options.past_term or not chat.roles & MAY_PUBLISH:
         return view
     return replace(view, outline=(await read_outline(chat)).as_table())
+
+
+async def _material(chat: Chat, material: Material) -> PlaceView:
+    content = await material_content(chat, material)
+    shown = [*content.details, *content.removed]
+    if content.document is None:
+        shown.append(material.text)
+    threads, thread_buttons = await threads_about(chat, material.id)
+    return PlaceView(
+        content.title,
+        details(*shown),
+        [*content.captions_actions, *content.actions, *thread_buttons],
+        menu_button("materials"),
+        groups=threads,
+        document=content.document,
+        can_be_kept=can_be_kept(material),
+        notes_look=chat.role is Role.STUDENT,
+    )
 
 
 async def _with_hits(chat: Chat, view: PlaceView, request: PlaceRequest) -> PlaceView:

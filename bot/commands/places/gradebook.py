@@ -26,13 +26,13 @@ from bot.commands.gradebook.gradebook import export_buttons
 from bot.commands.gradebook.open_work import open_work
 from bot.commands.places import router
 from bot.commands.places.student_filters import ReadCondition, StudentFilter, applied_filter
-from bot.commands.places.views import SectionChoice, past_term_reminder, section_choices
+from bot.commands.places.views import SectionChoice, section_choices
 from bot.core.declarations.actions import SignedInt
 from bot.core.declarations.roles import INSTRUCTORS, MAY_RELEASE, STAFF
 from bot.core.i18n import _, ngettext
 from bot.core.memory.listed_people import note_list
 from bot.core.messages import Button
-from bot.core.turn.conversation import ChatConversation
+from bot.core.turn.conversation import ChatConversation, past_term_reminder
 from bot.replies import button
 from bot.replies.grade_lines import out_of, total_and_letter, why_no_total
 
@@ -90,7 +90,7 @@ async def gradebook(chat: ChatConversation, request: GridRequest) -> GridView:
         [*map(_scores, grid.rows)],
         grid.students,
         sections,
-        past_term_reminder(chat),
+        past_term_reminder(chat.state),
         bool(chat.roles & INSTRUCTORS),
         bool(chat.roles & MAY_RELEASE),
         bool(chat.roles & MAY_RELEASE) and grid.has_released_grades,

@@ -4,24 +4,23 @@ from dataclasses import replace
 
 from bot.chat import Chat
 from bot.client import Grade
-from bot.commands.gradebook.total_questions import own_calculation
-from bot.commands.grading.grades import counting_grades, grade_card, require_grade
+from bot.commands.gradebook.total_questions import explain_total
+from bot.commands.grading.grades import counting_grades, grade_content, require_grade
 from bot.commands.grading.own_grades import own_grades, with_title
 from bot.commands.places import router
 from bot.commands.places.views import (
     Empty,
     PlaceRequest,
     PlaceView,
-    card_view,
     details,
     name_term,
+    place_files,
 )
 from bot.commands.routing import menu_button
 from bot.core.declarations.roles import STUDENTS
 from bot.core.i18n import _
-from bot.core.richtext import Content
+from bot.core.richtext import Content, bold
 from bot.replies import PAGE_ITEMS, button
-from bot.replies.commented_work import commented_pdf_buttons
 from bot.replies.figures import KeyFigures
 
 CALCULATION = "total"
@@ -34,16 +33,23 @@ async def grades(chat: Chat, request: PlaceRequest) -> PlaceView:
         return await _all_grades(chat, request.words)
     back = button(_("Grades"), "grades")
     if request.item == CALCULATION:
-        calculation = await own_calculation(chat)
-        return PlaceView(_("How your total is calculated"), details(calculation.text), parent=back)
+        answer = await explain_total(chat, "", await chat.lms.grade_weights())
+        shown = details(bold(answer.headline), *answer.details)
+        return PlaceView(_("How your total is calculated"), shown, parent=back)
     grade = await require_grade(chat, counting_grades(await chat.lms.get_all(Grade)), request.item)
-    view = card_view(await grade_card(chat, grade), back)
-    to_work = button(_("Your work"), "submissions", grade.id)
-    if not grade.recorded and all(other.data != to_work.data for other in view.buttons):
-        view = replace(view, buttons=[*view.buttons, to_work])
-    as_pdf = commented_pdf_buttons(grade)  # The panel with the work offers it too.
-    return replace(
-        view, buttons=[each.quiet if each in as_pdf else each for each in view.buttons], notes_look=True
+    content = await grade_content(chat, grade)
+    as_pdf = [pdf.quiet for pdf in content.commented_pdf]  # The panel with the work offers it too.
+    buttons = [*content.links, *as_pdf, *content.actions]
+    if not (grade.recorded or content.has_paper):
+        buttons.append(button(_("Your work"), "submissions", grade.id))
+    return PlaceView(
+        content.title,
+        details(*content.details),
+        buttons,
+        back,
+        files=place_files(content.files),
+        document=content.document,
+        notes_look=True,
     )
 
 

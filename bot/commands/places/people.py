@@ -5,8 +5,8 @@ from dataclasses import replace
 from bot.arguments.people import require_instructor
 from bot.chat import Chat
 from bot.client import CourseRules, Progress, User
-from bot.commands.gradebook.course_total import progress_of, standing
-from bot.commands.people.users import user_card, user_listing
+from bot.commands.gradebook.course_total import progress_of
+from bot.commands.people.users import user_content, user_listing
 from bot.commands.places import router
 from bot.commands.places.tabs import in_students
 from bot.commands.places.views import (
@@ -14,21 +14,20 @@ from bot.commands.places.views import (
     PlaceRequest,
     PlaceView,
     ViewOption,
-    card_view,
     details,
     has_more,
     in_sections,
+    item_view,
     name_term,
 )
 from bot.commands.routing import menu_button
-from bot.commands.students.progress import own_progress, progress_listing, student_card
+from bot.commands.students.progress import own_progress_content, progress_listing, student_content
 from bot.commands.students.record import record_of
 from bot.core.blocks import SEPARATOR, Cell, Column, Facts, Listing, Narrow, Row, Tone
 from bot.core.declarations.roles import ADMINISTRATORS, MAY_EXTEND, STAFF, STUDENTS
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Role
 from bot.replies import button
-from bot.replies.student_actions import message_buttons
 from documents.language.name_order import as_spoken
 
 
@@ -40,7 +39,7 @@ async def progress(chat: Chat, request: PlaceRequest) -> PlaceView:
     if chat.role is not Role.STUDENT:
         return in_students(chat, "progress", await in_sections(chat, request, _students))
     if own := await chat.lms.get_all(Progress):
-        return card_view(await own_progress(chat, own[0]), button(_("Grades"), "grades"))
+        return item_view(own_progress_content(own[0]), button(_("Grades"), "grades"))
     return PlaceView(_("Progress"), empty=Empty(_("You have no grades yet.")))
 
 
@@ -48,25 +47,23 @@ async def _student(chat: Chat, progress: Progress, request: PlaceRequest) -> Pla
     """Its later parts have older threads."""
     part = replace(request.rows(), by_family_name=False)
     record = await record_of(chat, progress.student, part)
-    view = card_view(student_card(chat, progress, more=record.facts), button(_("Students"), "students"))
-    message = message_buttons(chat, [progress.student])
-    extra_time = [button(_("Extra time"), "extratime", progress.student)] if chat.roles & MAY_EXTEND else []
-    account = [button(_("Account"), "users", progress.student)] if chat.roles & ADMINISTRATORS else []
-    lists = [record.threads] if request.part else [record.work, record.attendance, record.threads]
+    content = student_content(chat, progress, record.facts)
+    buttons = [*content.links, *(message.primary for message in content.message), *content.arrangements]
+    if chat.roles & MAY_EXTEND:
+        buttons.append(button(_("Extra time"), "extratime", progress.student))
+    if chat.roles & ADMINISTRATORS:
+        buttons.append(button(_("Account"), "users", progress.student))
     tabs = {"": _("Overview"), "total": _("Course total")}
-    page = replace(
-        view,
-        title=as_spoken(progress.student_name),
-        facts=[standing(progress)] if progress.total or progress.maximum else [],
+    page = PlaceView(
+        as_spoken(progress.student_name),
+        buttons=buttons,
+        parent=button(_("Students"), "students"),
+        facts=[content.standing] if progress.total or progress.maximum else [],
         tabs=[ViewOption(value, label, value == request.tab) for value, label in tabs.items()],
-        buttons=[
-            *(offer.primary if offer in message else offer for offer in view.buttons),
-            *extra_time,
-            *account,
-        ],
     )
     if request.tab == "total":
-        return page
+        return replace(page, details=details(*content.details))
+    lists = [record.threads] if request.part else [record.work, record.attendance, record.threads]
     return replace(
         page,
         details=details(Facts(record.facts)),
@@ -119,7 +116,7 @@ async def _students(chat: Chat, request: PlaceRequest) -> PlaceView:
 async def users(chat: Chat, request: PlaceRequest) -> PlaceView:
     if request.item and (user := await chat.lms.get_first(User, person=request.item)):
         accounts = button(_("Staff and accounts"), "users") if chat.roles & STAFF else menu_button("users")
-        return replace(card_view(user_card(chat, user), accounts), title=as_spoken(user.display_name))
+        return replace(item_view(user_content(chat, user), accounts), title=as_spoken(user.display_name))
     # As for /users, the item can be a role.
     searched = replace(request, words=request.words or request.item)
     return in_students(chat, "users", await in_sections(chat, searched, _users))

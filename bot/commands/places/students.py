@@ -15,14 +15,14 @@ from bot.commands.places import router
 from bot.commands.places.people import class_buttons
 from bot.commands.places.student_filters import ReadCondition, StudentFilter, applied_filter
 from bot.commands.places.tabs import class_tabs
-from bot.commands.places.views import SectionChoice, ViewOption, past_term_reminder, section_choices
+from bot.commands.places.views import SectionChoice, ViewOption, section_choices
 from bot.commands.students.students import headline
 from bot.core import phrases
 from bot.core.declarations.roles import STAFF
 from bot.core.i18n import _, ngettext
 from bot.core.memory.listed_people import note_list
 from bot.core.messages import Button
-from bot.core.turn.conversation import ChatConversation
+from bot.core.turn.conversation import ChatConversation, past_term_reminder
 from bot.replies import button, minimum_lines, student_rows
 from bot.replies.grade_lines import letter_text
 from bot.replies.student_exports import list_buttons
@@ -72,7 +72,7 @@ async def students(chat: ChatConversation, request: StudentFilter) -> StudentTab
         class_buttons(limited),
     )
     note_list(found.rows)
-    columns, reminder = _columns(found), past_term_reminder(chat)
+    columns, reminder = _columns(found), past_term_reminder(chat.state)
     namesakes = Counter(student.name for student in found.rows)
     rows = [
         ListedStudent(

@@ -20,10 +20,10 @@ from bot.commands.places.views import (
     PlaceFile,
     PlaceRequest,
     PlaceView,
-    card_view,
     details,
     has_more,
     in_sections,
+    item_view,
     name_term,
 )
 from bot.commands.questions.personal import comment_button
@@ -33,7 +33,7 @@ from bot.commands.submissions.submissions import (
     not_counting,
     own_waiting,
     own_with_title,
-    submission_card,
+    submission_content,
     submission_list,
 )
 from bot.content.files.office_pages import convert_ahead
@@ -52,10 +52,10 @@ async def submissions(chat: Chat, request: PlaceRequest) -> PlaceView:
     """The item is a submission, an assignment or a student. User names have no capitals."""
     if request.item.startswith("S"):
         work = await chat.lms.get(Submission, request.item)
-        card = await submission_card(chat, work, with_content=False)
+        content = await submission_content(chat, work, with_work=False)
         files = [PlaceFile(work.id, each.sha256, each.name, each.size) for each in work.files]
         back = button(phrases.item_label(work.assignment_id), "assignments", work.assignment_id)
-        view = replace(card_view(card, back), files=files, badge=await _state(chat, work))
+        view = replace(item_view(content, back), files=files, badge=await _state(chat, work))
         if chat.role is not Role.STUDENT or work.recorded or chat.options.past_term:
             return view
         return replace(view, buttons=[*view.buttons, comment_button(work)])
@@ -146,7 +146,8 @@ async def _pending(chat: Chat, request: PlaceRequest) -> PlaceView:
     )
     if request.part:
         return view
-    notes, buttons = await grading_state(chat, request.item, found.total)
+    state = await grading_state(chat, request.item, found.total)
+    notes = state.notes
     if regrades := await regrade_tasks(chat, request.item):
         notes = [task_list(regrades), *notes]
     is_done = not (found.total or request.words)
@@ -159,7 +160,7 @@ async def _pending(chat: Chat, request: PlaceRequest) -> PlaceView:
         empty=Empty(_("Nothing to grade"), _("New submissions will appear here."))
         if is_done and not regrades
         else None,
-        buttons=[each for each in buttons if each != menu_button("submissions")],
+        buttons=state.buttons,
         search="" if is_done else _("Search by name"),
     )
 

@@ -48,9 +48,9 @@ from bot.core.declarations.args import Choice
 from bot.core.declarations.roles import INSTRUCTORS, STAFF, STUDENTS
 from bot.core.errors import LmsError, unless_failed
 from bot.core.i18n import _
-from bot.core.messages import Button, FileUnavailable, Reply, Role
+from bot.core.messages import Button, FileUnavailable, Role
 from bot.core.richtext import Text
-from bot.core.turn.conversation import ChatConversation, with_term
+from bot.core.turn.conversation import ChatConversation, past_term_reminder
 from bot.replies import button
 from bot.replies.disabled_students import REPLY_NOT_READ
 from protos.limits import POST_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
@@ -116,9 +116,9 @@ async def list_threads(chat: ChatConversation, request: WhichThreads) -> ThreadL
     )
     count = min(request.count, thread_lists.LISTED_MAX)
     found = await thread_lists.read_view(chat, view, count + 1, request.words)
-    is_cut, term = len(found) > thread_lists.LISTED_MAX, with_term(Reply(Text()), chat.state)
+    is_cut = len(found) > thread_lists.LISTED_MAX
     notes = (
-        term.text.plain.strip() if isinstance(term, Reply) else "",
+        past_term_reminder(chat.state),
         thread_lists.forum_note(forum),
         _("Search to find older threads.") if is_cut else "",
     )
@@ -198,12 +198,12 @@ async def show_thread(chat: Chat, request: WhichThread) -> ThreadView:
     is_staff = chat.role is Role.INSTRUCTOR
     # Passing a conversation with the tutor on needs the card of /followup.
     may_reply = thread.may_reply and (is_staff or thread.with_instructors)
-    replaced = {"inbox", "questions", f"questions:{thread.id}:asker=yes"}
-    if thread.started_for_class or all(each.may_edit for each in thread.posts if each.by_staff):
-        replaced.add(f"edit:{thread.id}")
-    replaced |= {threads.reply_call(chat.role, thread.id)} if may_reply else set()
-    rows = await threads.command_buttons(chat, thread)
-    buttons = [*threads.links(thread), *(each for row in rows for each in row if each.data not in replaced)]
+    edits_posts = thread.started_for_class or all(post.may_edit for post in thread.posts if post.by_staff)
+    buttons = threads.links(thread)
+    for row in await threads.command_buttons(
+        chat, thread, with_reply=not may_reply, with_edit=not edits_posts
+    ):
+        buttons += row
     if is_staff and thread.student:
         buttons.append(button(_("Page of {name}", name=thread.asker_name), "progress", thread.student))
     entry, changes = await threads.faq_entry(chat, thread)
@@ -353,7 +353,7 @@ async def advice_for_post(chat: Chat, request: UnsentPost) -> PostAdvice:
     reader = chat.registry.understanding
     signs = await reader.distress_in(request.text, after_distress=False) if reader else None
     if signs and not signs.are_weak:
-        return PostAdvice(details((await distress.reply(chat, is_held=True)).text))
+        return PostAdvice(details(await distress.offer_of_help(chat, is_held=True)))
     found = await suggestions.suggestions(chat, request.text) if request.is_question else []
     return PostAdvice(details(*found, *([await distress.line(chat)] if signs else [])))
 

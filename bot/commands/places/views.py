@@ -15,10 +15,11 @@ from bot.client import ListSlice, Section
 from bot.commands.materials.outline import Outline
 from bot.core.blocks import Badge, Blocks, Listing
 from bot.core.i18n import _
-from bot.core.messages import Button, Document, Reply, Role
-from bot.core.richtext import Content, Text, lines
-from bot.core.turn.conversation import ChatConversation, with_term
+from bot.core.messages import Button, Document, OutgoingFile, Reply, Role
+from bot.core.richtext import Content, lines
+from bot.core.turn.conversation import ChatConversation, past_term_reminder
 from bot.replies import PAGES_MAX, button
+from bot.replies.item_content import ItemContent
 
 PART_ROWS = 50
 DOCUMENT_TAB = "document"
@@ -130,39 +131,36 @@ class PlaceView:
 
 def name_term(chat: ChatConversation, reply: Reply) -> Reply:
     """Adds the reminder that lists show a past term."""
-    view, reminder = reply.result, with_term(Reply(Text()), chat.state)
-    if not (isinstance(view, PlaceView) and isinstance(reminder, Reply) and reminder.text.plain):
+    view, reminder = reply.result, past_term_reminder(chat.state)
+    if not (isinstance(view, PlaceView) and reminder):
         return reply
     if chat.role is not Role.STUDENT:  # a student may have left the course
         view = replace(view, buttons=[*view.buttons, button(_("Current term"), "term", "current")])
-    return replace(reply, result=replace(view, details=Blocks(view.details.content + reminder.text)))
-
-
-def past_term_reminder(chat: ChatConversation) -> str:
-    """Empty unless lists show a past term."""
-    reminder = with_term(Reply(Text()), chat.state)
-    return reminder.text.plain.strip() if isinstance(reminder, Reply) else ""
+    return replace(reply, result=replace(view, details=details(view.details.content, reminder)))
 
 
 def has_more(part: ListSlice, total: int) -> bool:
     return part.skip + part.size < total
 
 
-def card_view(card: Reply, parent: Button) -> PlaceView:
-    """Shows the card of an item as a place. Its headline becomes the title."""
-    buttons = (each for row in card.buttons for each in row if each.data != parent.data)
+def item_view(content: ItemContent, parent: Button) -> PlaceView:
+    """Makes the place of an item. `bot.replies.item_content.item_card` makes its card."""
+    actions = [*content.actions, *content.more_actions]
     return PlaceView(
-        Text(card.text.parts[:1]).plain,
-        Blocks(Text(card.text.parts[2:])),
-        [each for each in buttons if each.for_page is not False],
+        content.title,
+        details(*content.details),
+        [action for action in actions if action.for_page is not False],
         parent,
-        files=[
-            PlaceFile(each.stored.item, each.stored.sha256, each.name, each.size)
-            for each in card.files
-            if each.stored
-        ],
-        document=card.document,
+        files=place_files(content.files),
+        document=content.document,
     )
+
+
+def place_files(files: Sequence[OutgoingFile]) -> list[PlaceFile]:
+    """Lists the files that the page can download from the classroom."""
+    return [
+        PlaceFile(file.stored.item, file.stored.sha256, file.name, file.size) for file in files if file.stored
+    ]
 
 
 async def in_sections(

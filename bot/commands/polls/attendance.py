@@ -21,7 +21,6 @@ from bot.core.declarations.roles import STAFF, STUDENTS
 from bot.core.i18n import N_, _
 from bot.core.memory.listed_people import note_list
 from bot.core.messages import Button, Reply, Role
-from bot.core.richtext import Content
 from bot.replies import PAGE, button, card, paginate, saved_card
 from bot.replies.people_lists import in_name_order
 
@@ -43,12 +42,14 @@ class AttendanceList:
     """The content of a card, and of the place."""
 
     title: str
-    summary: Sequence[Content]
+    summary: Sequence[str]
     rows: Sequence[Row]
     buttons: Sequence[Button] = ()
     singled_out: Sequence[Attendee] = ()
     """Whom "them" means below a meeting: those who were asked for, or else the absent."""
     columns: Sequence[Column] = ()
+    side_lists: Sequence[Listing] = ()
+    """The registers and the excuses in advance. They stand between the summary and the rows."""
 
 
 def meeting_name(chat: Chat, lecture: Lecture) -> str:
@@ -138,7 +139,12 @@ async def of_term(chat: Chat) -> AttendanceList:
         in_use = {lecture.register_id for lecture in lectures if lecture.counts}
         listed = Listing([_register_row(chat, register, register.id in in_use) for register in registers])
         return AttendanceList(
-            _("Attendance"), [summary, listed, *excuses], rows, [other_day, *settings], columns=columns
+            _("Attendance"),
+            [summary],
+            rows,
+            [other_day, *settings],
+            columns=columns,
+            side_lists=[listed, *excuses],
         )
     buttons = [
         menu_button("gradeattendance" if rows else "poll"),
@@ -146,11 +152,7 @@ async def of_term(chat: Chat) -> AttendanceList:
         other_day,
     ]
     return AttendanceList(
-        _("Attendance"),
-        [summary, *excuses],
-        rows,
-        [*buttons, *settings],
-        columns=columns,
+        _("Attendance"), [summary], rows, [*buttons, *settings], columns=columns, side_lists=excuses
     )
 
 
@@ -221,10 +223,11 @@ async def of_student(chat: Chat, student: str = "") -> AttendanceList:
     ]
     return AttendanceList(
         title,
-        [*(summary or [_tally(())]), *await coming_excuses(chat, student)],
+        summary or [_tally(())],
         [_row(chat, meeting_name(chat, each), each, each.attendees[0]) for each in lectures],
         [] if student else [button(_("Grades"), "grades")],
         columns=[Column(_("Meeting")), Column(_("Status")), Column(_("Notes"))],
+        side_lists=await coming_excuses(chat, student),
     )
 
 
@@ -295,6 +298,7 @@ async def attendance(chat: Chat, values: AttendanceArgs) -> Reply:
     shown = card(
         found.title,
         *found.summary,
+        *found.side_lists,
         Listing(page.items, columns=found.columns),
         *page.place,
         buttons=found.buttons,

@@ -109,14 +109,14 @@ def another_date_button(thread: Thread) -> Button:
     return button(_("Another date"), "decide", thread.id)
 
 
-def staff_buttons(thread: Thread) -> list[Button]:
-    """The decisions on a request, and the button for an answer in words."""
-    replaced = thread.time_request.replaces if thread.time_request else ""
-    return [
-        *decision_buttons(thread),
-        button(_("Answer"), "answer", thread.id),
-        *([button(_("The earlier request"), "questions", replaced)] if replaced else []),
-    ]
+def staff_buttons(thread: Thread, *, with_reply: bool = True) -> list[Button]:
+    """Returns the decisions on a request, and the button for an answer in words."""
+    buttons = list(decision_buttons(thread))
+    if with_reply:
+        buttons.append(button(_("Answer"), "answer", thread.id))
+    if thread.time_request and thread.time_request.replaces:
+        buttons.append(button(_("The earlier request"), "questions", thread.time_request.replaces))
+    return buttons
 
 
 def withdrawal_buttons(thread: Thread) -> list[Button]:

@@ -228,7 +228,7 @@ async def thread_card(chat: Chat, thread: Thread, page: int | None, post: int | 
         line_below = LineBelow.UNRELATED
     return replace(
         shown,
-        buttons=(*await command_buttons(chat, thread), *shown.buttons),
+        buttons=(*await command_buttons(chat, thread), *_last_row(chat.role, thread), *shown.buttons),
         on_reply=reply_call(chat.role, thread.id),
         line_below=line_below,
     )
@@ -287,33 +287,49 @@ def _step_buttons(role: Role, thread: Thread, replies: Sequence[ThreadPost]) -> 
     return buttons
 
 
-async def command_buttons(chat: Chat, thread: Thread) -> Buttons:
-    """The buttons that begin a command of the chat."""
+async def command_buttons(
+    chat: Chat, thread: Thread, *, with_reply: bool = True, with_edit: bool = True
+) -> Buttons:
+    """Returns the buttons that begin a command of the chat. A page has fields for a reply and an edit."""
     if thread.excerpt:
         return ()
     withdrawn = await withdrawn_sources(chat.lms, thread.answer_details)
-    return (_staff_buttons if chat.role is Role.INSTRUCTOR else _student_buttons)(thread, withdrawn)
+    if chat.role is Role.INSTRUCTOR:
+        return _staff_buttons(thread, withdrawn, with_reply=with_reply, with_edit=with_edit)
+    return _student_buttons(thread, withdrawn, with_reply=with_reply)
 
 
-def _student_buttons(thread: Thread, withdrawn: set[str]) -> Buttons:
+def _last_row(role: Role, thread: Thread) -> Buttons:
+    """Returns the card's way back to the list. For staff, it also reveals an anonymous asker."""
+    if thread.excerpt:
+        return ()
+    if role is not Role.INSTRUCTOR:
+        return ((menu_button("questions"),),)
+    row = [menu_button("inbox")]
+    if thread.posts[0].anonymous:
+        row.append(button(_("Who asked?"), "questions", thread.id, "asker=yes"))
+    return (tuple(row),)
+
+
+def _student_buttons(thread: Thread, withdrawn: set[str], *, with_reply: bool) -> Buttons:
     rows = answer_buttons(thread, withdrawn) if thread.to_tutor else ()
     label = _("Follow up") if thread.own and not thread.is_staff_message else _("Write a reply")
-    last = [button(label, "followup", thread.id)] if thread.may_reply else []
+    last = [button(label, "followup", thread.id)] if thread.may_reply and with_reply else []
     if thread.own and not (thread.closed or thread.is_staff_message):
         last += personal_threads.withdrawal_buttons(thread) or [button(_("Resolved"), "resolve", thread.id)]
-    return (*rows, *([tuple(last)] if last else []), (menu_button("questions"),))
+    return (*rows, tuple(last)) if last else rows
 
 
-def _staff_buttons(thread: Thread, withdrawn: set[str]) -> Buttons:
+def _staff_buttons(thread: Thread, withdrawn: set[str], *, with_reply: bool, with_edit: bool) -> Buttons:
     request = thread.time_request
     answer = button(_("Answer"), "answer", thread.id)
     if thread.is_personal:
-        rows = personal_threads.staff_buttons(thread)
+        rows = personal_threads.staff_buttons(thread, with_reply=with_reply)
     else:
-        rows = [answer.primary if thread.unanswered else answer] if thread.may_reply else []
+        rows = [answer.primary if thread.unanswered else answer] if thread.may_reply and with_reply else []
         rows += _review_buttons(thread) if thread.started_in_private else []
     may_edit = any(each.may_edit for each in thread.answers)
-    if thread.answered_by_staff if thread.started_in_private else may_edit:
+    if with_edit and (thread.answered_by_staff if thread.started_in_private else may_edit):
         rows.append(button(_("Edit the answer"), "edit", thread.id))
     may_resolve = (
         thread.answers or thread.started_for_class or (thread.is_staff_message and thread.unanswered)
@@ -321,10 +337,7 @@ def _staff_buttons(thread: Thread, withdrawn: set[str]) -> Buttons:
     if not thread.closed and (not request.waits if request else may_resolve):
         rows.append(button(_("Resolve"), "resolve", thread.id))
     rows += source_buttons(thread.id, thread.answer_details, withdrawn)
-    asker = (
-        [button(_("Who asked?"), "questions", thread.id, "asker=yes")] if thread.posts[0].anonymous else []
-    )
-    return (*in_rows(rows), (menu_button("inbox"), *asker))
+    return in_rows(rows)
 
 
 def _review_buttons(thread: Thread) -> list[Button]:

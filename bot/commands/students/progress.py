@@ -1,7 +1,7 @@
 """/progress: how far the students are, and one student with their work, attendance and threads."""
 
 from collections.abc import Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import partial
 from typing import TypedDict
 
@@ -28,13 +28,14 @@ from bot.core.blocks import Badge, Cell, Column, Fact, Facts, Listing, Narrow, R
 from bot.core.declarations.arg_kinds import ButtonOption
 from bot.core.declarations.roles import STAFF, STUDENTS
 from bot.core.i18n import N_, _, ngettext
-from bot.core.messages import OutgoingFile, Reply, Role
+from bot.core.messages import Button, OutgoingFile, Reply, Role
 from bot.core.richtext import Content, lines
 from bot.replies import NAME_SEARCH, PAGE, button, card, read_page, searched
 from bot.replies.charts import Bar, bars
 from bot.replies.grade_lines import grade_points, total_or_reason
+from bot.replies.item_content import ItemContent, item_card
 from bot.replies.people_lists import nobody_matches
-from bot.replies.student_actions import action_buttons
+from bot.replies.student_actions import arrangement_buttons, message_buttons
 
 EXAMPLE = "/progress"
 CHART_NAME = "progress.png"
@@ -78,9 +79,9 @@ async def show_progress(chat: Chat, values: ProgressArgs) -> Reply:
         if asks_about_total:
             return await answer_about_total(chat, progress.student, values)
         if values["grade"]:
-            return student_card(chat, progress, await _grade_line(chat, progress.student, values["grade"]))
+            return _student_card(chat, progress, await _grade_line(chat, progress.student, values["grade"]))
         record = await record_of(chat, progress.student, ListSlice(0, THREADS_SHOWN))
-        summary = student_card(chat, progress, more=record.facts)
+        summary = _student_card(chat, progress, more=record.facts)
         return _with_record(summary, record).at("progress", progress.student)
     if asks_about_total:
         return await answer_about_total(chat, "", values)
@@ -88,7 +89,7 @@ async def show_progress(chat: Chat, values: ProgressArgs) -> Reply:
     fetch = partial(chat.lms.get_part, Progress, words=words)
     shown = await read_page(fetch, values["page"], "progress", *searched(words), by_family_name=True)
     if chat.role is Role.STUDENT and shown.total:
-        return await own_progress(chat, shown.items[0])
+        return _own_card(shown.items[0])
     headline = ngettext("{count} student", "{count} students", shown.total)
     reply = card(
         nobody_matches(words) if words and not shown.total else headline,
@@ -101,26 +102,54 @@ async def show_progress(chat: Chat, values: ProgressArgs) -> Reply:
     return replace(reply, chart=partial(_chart, headline, shown.items)).at("students", words=words)
 
 
-async def own_progress(chat: Chat, own: Progress) -> Reply:
+def own_progress_content(own: Progress) -> ItemContent:
+    return ItemContent(standing(own), _details(own), back=menu_button("grades"))
+
+
+def _own_card(own: Progress) -> Reply:
     chart = partial(_student_chart, _("Your progress"), own)
-    return replace(card(standing(own), *_details(own), buttons=[menu_button("grades")]), chart=chart)
+    return replace(item_card(own_progress_content(own)), chart=chart)
 
 
-def student_card(chat: Chat, progress: Progress, *answer: str, more: Sequence[Fact] = ()) -> Reply:
-    """The `answer` to a question about one grade comes before the total."""
-    first, *others = *answer, standing(progress)
+@dataclass(frozen=True, slots=True)
+class StudentContent:
+    """What staff see of a student, on the card and in the place."""
+
+    standing: str
+    """The course total, or the sum of the points."""
+    details: Sequence[Content]
+    links: Sequence[Button]
+    """They lead to the student's work and final grade."""
+    message: Sequence[Button]
+    arrangements: Sequence[Button]
+
+
+def student_content(chat: Chat, progress: Progress, more: Sequence[Fact]) -> StudentContent:
+    details: list[Content] = []
     if progress.missing or progress.draft_total != progress.total:
-        others.append(_("This is what the student sees. The gradebook also counts draft grades."))
-    by_hand = menu_button("finalgrade", progress.student).in_page
+        details.append(_("This is what the student sees. The gradebook also counts draft grades."))
+    details += _details(progress, more)
+    links = [menu_button("submissions", f"student={progress.student}")]
+    if progress.total:
+        links.append(menu_button("finalgrade", progress.student).in_page)
+    return StudentContent(
+        standing(progress),
+        details,
+        links,
+        message_buttons(chat, [progress.student]),
+        arrangement_buttons(chat, [progress.student]),
+    )
+
+
+def _student_card(chat: Chat, progress: Progress, *answer: str, more: Sequence[Fact] = ()) -> Reply:
+    """Makes the card of a student. The `answer` to a question about one grade comes before the total."""
+    content = student_content(chat, progress, more)
+    first, *others = *answer, content.standing
     reply = card(
         f"{progress.student_name}: {first}",
         *others,
-        *_details(progress, more),
-        buttons=[
-            menu_button("submissions", f"student={progress.student}"),
-            *([by_hand] if progress.total else []),
-            *action_buttons(chat, [progress.student]),
-        ],
+        *content.details,
+        buttons=[*content.links, *content.message, *content.arrangements],
     )
     return replace(reply, chart=partial(_student_chart, progress.student_name, progress))
 

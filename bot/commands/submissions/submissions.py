@@ -62,6 +62,7 @@ from bot.replies.grade_lines import (
     open_work_button,
     release_one_button,
 )
+from bot.replies.item_content import ItemContent, item_card
 from bot.replies.late_day_lines import late_days_spent
 from documents.language.name_search import fit
 from protos.receipts import short_receipt
@@ -366,46 +367,48 @@ async def _decide(chat: Chat, values: SubmissionsArgs) -> Reply:
 
 
 async def _open(chat: Chat, submission_id: str) -> Reply:
-    reply = await submission_card(chat, await chat.lms.get(Submission, submission_id))
-    return reply.at("submissions", submission_id)
+    content = await submission_content(chat, await chat.lms.get(Submission, submission_id))
+    return item_card(content).at("submissions", submission_id)
 
 
-async def submission_card(chat: Chat, submission: Submission, *, with_content: bool = True) -> Reply:
-    """Without content, only its document has the text and the files."""
+async def submission_content(chat: Chat, submission: Submission, *, with_work: bool = True) -> ItemContent:
+    """Describes a submission. A place leaves out the work itself, because it shows the document."""
     assignment = await chat.lms.get(Assignment, submission.assignment_id)
     grade = None if submission.set_aside else await grade_of(chat, submission.id)
     instructor = chat.role is Role.INSTRUCTOR
     read_work = preview_of if instructor else _as_handed_in
-    work = await read_work(chat, submission) if with_content else Preview()
+    work = await read_work(chat, submission) if with_work else Preview()
     run = await runs.run_of(chat, submission, assignment)
     names = [phrases.file_line(file.name, file.size) for file in submission.files]
-    return card(
-        submission_label(submission, for_staff=instructor),
-        *await circumstances(
-            chat,
-            submission,
-            assignment,
-            *([_grade_fact(grade, instructor)] if grade else []),
-            # Submissions from before there were receipts have no hash.
-            *([receipt_fact(submission)] if submission.sha256 and not instructor else []),
-        ),
+    further_facts = []
+    if grade:
+        further_facts.append(_grade_fact(grade, instructor))
+    if submission.sha256 and not instructor:  # Submissions from before there were receipts have no hash.
+        further_facts.append(receipt_fact(submission))
+    details = [
+        *await circumstances(chat, submission, assignment, *further_facts),
         Attached([] if instructor else names),
         in_panel(*work.lines),
         *same_files(submission),
         *runs.card_lines(chat, run, assignment),
         *_being_graded(submission),
-        facts(*(await _different_grades(chat, submission, grade) if instructor else [])),
-        *(grade_details(grade) if grade and instructor else []),
-        buttons=[
-            *file_buttons(chat, "submissions", submission.id, submission.files),
-            *runs.card_buttons(run),
-            *commented_pdf_buttons(grade),
-            *(
-                _instructor_buttons(chat, submission, assignment, grade)
-                if instructor
-                else _student_buttons(submission, assignment)
-            ),
-        ],
+    ]
+    actions = [
+        *file_buttons(chat, "submissions", submission.id, submission.files),
+        *runs.card_buttons(run),
+        *commented_pdf_buttons(grade),
+    ]
+    if instructor:
+        details.append(facts(*await _different_grades(chat, submission, grade)))
+        if grade:
+            details += grade_details(grade)
+        actions += _instructor_buttons(chat, submission, assignment, grade)
+    else:
+        actions += _student_buttons(submission, assignment)
+    return ItemContent(
+        submission_label(submission, for_staff=instructor),
+        details,
+        actions,
         files=[*work.files, *work.shown],
         document=commented_document(grade) or work_document(submission),
     )

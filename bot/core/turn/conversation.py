@@ -243,10 +243,16 @@ def with_term(reply: Reply | StreamedReply, state: ChatState) -> Reply | Streame
     """The reply of a command, with a reminder if lists show a past term."""
     if not state.past_term or isinstance(reply, StreamedReply) or reply.saved:
         return reply
-    notice = _(
+    return replace(reply, text=lines(reply.text, past_term_reminder(state)))
+
+
+def past_term_reminder(state: ChatState) -> str:
+    """Says that lists show a past term. Empty if they show the current one."""
+    if not state.past_term:
+        return ""
+    return _(
         "All lists show the past term {term}. /term current shows the current one.", term=state.past_term_name
     )
-    return replace(reply, text=lines(reply.text, notice))
 
 
 def _unlike_a_notification(reply: Reply) -> Reply:
