@@ -274,3 +274,15 @@ async def test_an_empty_place_offers_no_other_empty_list(room: Room) -> None:
     grace, ada = await room.open("grace"), await room.open("ada")
     assert (await grace.act("pending", {}))["result"]["buttons"] == []
     assert (await ada.act("grades", {}))["result"]["related"] == []
+
+
+async def test_the_reminder_of_a_past_term_has_its_own_line(room) -> None:
+    grace = await room.open("grace")
+    await grace.say("/upload Samples notify=no", files=[await grace.upload("samples.bin", bytes(range(256)))])
+    await grace.say("/newterm Spring 2038-02-15 2037-09-14")
+    await grace.press("Confirm")
+    await grace.say("/term 1")
+
+    view = await place(grace, "materials", item="M1")
+
+    assert "the tutor cannot read it.\nAll lists show the past term" in text_of(view["details"][-1])
