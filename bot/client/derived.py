@@ -14,6 +14,7 @@ from bot.client.values import (
     AssignmentRules,
     CitationFields,
     Explanation,
+    ExtensionFields,
     File,
     GradeChangeFields,
     GradeFields,
@@ -169,6 +170,14 @@ class AssignmentContent:
     @property
     def accepts_late_work(self) -> bool:
         return not self.rules.on_paper and self.rules.cutoff != self.due
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Extension(ExtensionFields):
+    @property
+    def effective_due(self) -> datetime:
+        """The date that counts for the student."""
+        return self.section_due or self.due
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

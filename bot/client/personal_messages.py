@@ -8,9 +8,8 @@ from datetime import datetime
 import grpc
 
 from bot.client.connection import Calls, Unreachable, exhausted, item_of, post_request, receipt
-from bot.client.derived import Thread
+from bot.client.derived import Extension, Thread
 from bot.client.types import Receipt, to_timestamp
-from bot.client.values import Extension
 from bot.core.errors import LmsError
 from protos import lms_pb2
 

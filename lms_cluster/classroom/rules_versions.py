@@ -249,5 +249,5 @@ TERM_SOLUTIONS_VERSION: Final = 16
 RETRACTIONS_VERSION: Final = 16
 """Each edit and each hiding is recorded for clients that keep copies. A published material that is moved into
 a scheduled week waits for that week."""
-TEAMMATES_VERSION: Final = 16
-"""An extension says which teammates keep a later date, and its response names those who get it."""
+EXTENSION_OUTCOME_VERSION: Final = 16
+"""An extension says who keeps a later date, and its response names the teammates who get it."""

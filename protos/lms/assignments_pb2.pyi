@@ -694,6 +694,7 @@ class Extension(_message.Message):
     AUTHOR_FIELD_NUMBER: _builtins.int
     GRANTED_AT_FIELD_NUMBER: _builtins.int
     ASSIGNMENT_TITLE_FIELD_NUMBER: _builtins.int
+    SECTION_DUE_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     student: _builtins.str
     student_name: _builtins.str
@@ -704,6 +705,10 @@ class Extension(_message.Message):
     def due(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
     def granted_at(self) -> _timestamp_pb2.Timestamp: ...
+    @_builtins.property
+    def section_due(self) -> _timestamp_pb2.Timestamp:
+        """The date of the student's section, if that is later than `due`. It counts instead. Not in the response to NewExtensionList."""
+
     def __init__(
         self,
         *,
@@ -714,10 +719,11 @@ class Extension(_message.Message):
         author: _builtins.str = ...,
         granted_at: _timestamp_pb2.Timestamp | None = ...,
         assignment_title: _builtins.str = ...,
+        section_due: _timestamp_pb2.Timestamp | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["due", b"due", "granted_at", b"granted_at"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["due", b"due", "granted_at", b"granted_at", "section_due", b"section_due"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "assignment_title", b"assignment_title", "author", b"author", "due", b"due", "granted_at", b"granted_at", "student", b"student", "student_name", b"student_name"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "assignment_title", b"assignment_title", "author", b"author", "due", b"due", "granted_at", b"granted_at", "section_due", b"section_due", "student", b"student", "student_name", b"student_name"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -250,7 +250,7 @@ Global___ExtendsFor: _TypeAlias = ExtendsFor  # noqa: Y015
 
 @_typing.final
 class KeepsLaterDate(_message.Message):
-    """A teammate does not get the new due date, and keeps this one."""
+    """The new due date does not count for this student or teammate, who has a later extension or is in a section with a later date."""
 
     DESCRIPTOR: _descriptor.Descriptor
 

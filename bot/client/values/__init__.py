@@ -76,7 +76,6 @@ __all__ = [
     "Exercise",
     "Explanation",
     "ExplanationState",
-    "Extension",
     "ExtraAttempts",
     "ExtraTime",
     "FailedTest",

@@ -12,6 +12,7 @@ from bot.client.contract import Post
 if TYPE_CHECKING:
     from bot.client.derived import Assignment
     from bot.client.derived import AssignmentContent
+    from bot.client.derived import Extension
     from bot.client.derived import LatePolicy
     from bot.client.values.files import EarlierFile
     from bot.client.values.files import File
@@ -132,7 +133,7 @@ class AssignmentEffects:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Extension:
+class ExtensionFields:
     id: str = ""
     assignment_id: str = ""
     student: str = ""
@@ -141,6 +142,7 @@ class Extension:
     author: str = ""
     granted_at: datetime | None = None
     assignment_title: str = ""
+    section_due: datetime | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

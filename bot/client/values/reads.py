@@ -9,6 +9,7 @@ from typing import TypedDict
 
 if TYPE_CHECKING:
     from bot.client.derived import Assignment
+    from bot.client.derived import Extension
     from bot.client.derived import Grade
     from bot.client.derived import Material
     from bot.client.derived import Progress
@@ -17,7 +18,6 @@ if TYPE_CHECKING:
     from bot.client.derived import Team
     from bot.client.derived import Thread
     from bot.client.derived import User
-    from bot.client.values.assignments import Extension
     from bot.client.values.attendance import Lecture
     from bot.client.values.attendance import Register
     from bot.client.values.autograders import Autograder

@@ -401,7 +401,8 @@ async def _extensions(chat: Chat, assignment: Assignment) -> Listing:
         for each in assignment.extra_attempts
     ]
     rows += [
-        Row(each.student_name, when=chat.calendar.when_due(each.due, _("due"))) for each in active.values()
+        Row(each.student_name, when=chat.calendar.when_due(each.effective_due, _("due")))
+        for each in active.values()
     ]
     return Listing(sorted(rows, key=lambda row: by_family_name(row.title)), _("Exceptions"))
 

@@ -237,7 +237,7 @@ async def extend(chat: Chat, values: ExtendArgs) -> Reply:
         _(
             "{student} has until {when} for {assignment}",
             student=extension.student_name,
-            when=chat.calendar.deadline(extension.due),
+            when=chat.calendar.deadline(extension.effective_due),
             assignment=phrases.item_label(extension.assignment_id),
         ),
         *details,

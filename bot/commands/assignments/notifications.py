@@ -65,7 +65,7 @@ def extended(event: Event, extension: Extension, calendar: Calendar) -> Notice:
     headline = _(
         "Your due date for {assignment} has changed", assignment=phrases.item_label(extension.assignment_id)
     )
-    details = lines(_due(extension.due, calendar))
+    details = lines(_due(extension.effective_due, calendar))
     return Notice(headline, details, open_item_button("assignments", extension.assignment_id))
 
 

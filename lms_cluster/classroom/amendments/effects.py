@@ -11,12 +11,12 @@ from lms_cluster.classroom.amendments.list_extensions import students_to_extend
 from lms_cluster.classroom.assignments.assignments import existing_assignment, existing_student
 from lms_cluster.classroom.assignments.effects import last_change
 from lms_cluster.classroom.context import ApplyContext
-from lms_cluster.classroom.deadlines.due_dates import due_dates, due_ms_for, extended_dates
+from lms_cluster.classroom.deadlines.due_dates import Extensions, due_dates, due_ms_for, extended_dates
 from lms_cluster.classroom.deadlines.section_dues import section_dues
 from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.quiz_content.quiz_order import answered_in_other_units
 from lms_cluster.classroom.quiz_content.quiz_questions import quizzes_of
-from lms_cluster.classroom.rules_versions import TEAMMATES_VERSION
+from lms_cluster.classroom.rules_versions import EXTENSION_OUTCOME_VERSION
 from lms_cluster.classroom.section_members import SectionNames
 from lms_cluster.classroom.submissions.submissions import attempt_count
 from lms_cluster.classroom.teams.team_submissions import joined_members, team_of
@@ -107,13 +107,18 @@ def team_effects(students: Sequence[str]) -> Iterator[Effect]:
 def later_date_effects(
     assignment: Assignment, extended: Sequence[str], due_ms: int, context: ApplyContext
 ) -> Iterator[Effect]:
-    """Names the teammates of the `extended` students who keep a date after `due_ms`."""
-    team = team_of(assignment, extended[0])
-    if team is None or context.version < TEAMMATES_VERSION:
+    """Names those who keep a date after `due_ms`: any of the `extended` students whose section has one, and
+    their teammates with a later extension."""
+    if context.version < EXTENSION_OUTCOME_VERSION:
         return
-    for member in joined_members(team):
-        if member not in extended and (own_ms := due_ms_for(assignment, member)) > due_ms:
-            yield Effect("KEEPS_LATER_DATE", student=member, when=utc(own_ms))
+    team = team_of(assignment, extended[0])
+    for student in extended if team is None else joined_members(team):
+        dates = Extensions([assignment.number], student)
+        if student in extended:
+            dates.assume({(assignment.number, student): due_ms})
+            dates.hides_extra_time = True  # extra time is added to the new date too
+        if (kept_ms := dates.due_ms(assignment, student)) > due_ms:
+            yield Effect("KEEPS_LATER_DATE", student=student, when=utc(kept_ms))
 
 
 def _replaced_dates(assignment: Assignment, students: Sequence[str], new: Timestamp) -> Iterator[Effect]:

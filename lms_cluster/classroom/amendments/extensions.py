@@ -4,6 +4,7 @@ from collections.abc import Iterator, Sequence
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import (
+    add_section_dues,
     assignment_item,
     assignment_to_prepare,
     existing_student,
@@ -18,7 +19,11 @@ from lms_cluster.classroom.names import named_people, shown_name
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import INSTRUCTOR
 from lms_cluster.classroom.quiz_content.quiz_questions import quizzes_of
-from lms_cluster.classroom.rules_versions import LATE_HOLD_VERSION, TEAM_RULES_VERSION, TEAMMATES_VERSION
+from lms_cluster.classroom.rules_versions import (
+    EXTENSION_OUTCOME_VERSION,
+    LATE_HOLD_VERSION,
+    TEAM_RULES_VERSION,
+)
 from lms_cluster.classroom.submissions.submissions import attempt_count, can_submit
 from lms_cluster.classroom.teams.team_submissions import joined_members, team_of
 from lms_cluster.classroom.times import timestamp, utc
@@ -65,13 +70,15 @@ def grant_extension(data: lms.NewExtension, context: ApplyContext) -> lms.PostRe
         id_ = ids.EXTENSION.id(extension.number)
         context.notify(lms.EVENT_KIND_EXTENSION_GRANTED, id_, Audience.PERSON, extension.student_id)
     item = extension_item(extensions[0], shown_name(student), shown_name(context.author))
+    if context.version >= EXTENSION_OUTCOME_VERSION:
+        add_section_dues(extensions[:1], [item])
     members = [extension.student_id for extension in extensions]
     return context.accepted(item, teammates=_teammates(student.username, members, context))
 
 
 def _teammates(student: str, members: Sequence[str], context: ApplyContext) -> list[lms.Person]:
     """Names the other members, for the response."""
-    if context.version < TEAMMATES_VERSION:
+    if context.version < EXTENSION_OUTCOME_VERSION:
         return []
     return named_people([member for member in members if member != student])
 

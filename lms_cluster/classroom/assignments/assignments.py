@@ -26,7 +26,7 @@ from lms_cluster.classroom.context import ApplyContext, Search, without_index
 from lms_cluster.classroom.deadlines.access import describe_access
 from lms_cluster.classroom.deadlines.due_dates import DueDates, Extensions
 from lms_cluster.classroom.deadlines.opening import has_opened
-from lms_cluster.classroom.deadlines.section_dues import due_messages, section_dues
+from lms_cluster.classroom.deadlines.section_dues import due_messages, dues_by_student, section_dues
 from lms_cluster.classroom.deadlines.time_limits import IS_TIMED_AND_OPEN
 from lms_cluster.classroom.deadlines.time_requests import grant_fulfilled_request
 from lms_cluster.classroom.events import MailText, declare_event
@@ -181,7 +181,19 @@ def find_extensions(search: Search) -> list[lms.Item]:
     items = [extension_item(row, names[row.student_id], names[row.author_id]) for row in rows]
     for row, item in zip(rows, items, strict=True):
         item.extension.assignment_title = titles[row.assignment_id]
+    add_section_dues(rows, items)
     return items
+
+
+def add_section_dues(rows: Sequence[Extension], items: Sequence[lms.Item]) -> None:
+    """Adds to the items of these extensions the later dates of sections, which count instead."""
+    students = {row.student_id for row in rows}
+    only_student = students.pop() if len(students) == 1 else None
+    dues = dues_by_student(sorted({row.assignment_id for row in rows}), only_student)
+    for row, item in zip(rows, items, strict=True):
+        of_section = dues.get((row.assignment_id, row.student_id))
+        if of_section is not None and of_section.due_ms > row.due_ms:
+            item.extension.section_due.FromMilliseconds(of_section.due_ms)
 
 
 @command(

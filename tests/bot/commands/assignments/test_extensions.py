@@ -6,7 +6,7 @@ from uuid import uuid4
 
 import pytest
 
-from bot.client import AssignmentRules, LmsClient, LmsError, NewName, team_change
+from bot.client import AssignmentRules, Extension, LmsClient, LmsError, NewName, team_change
 from bot.core.references import plain_titles
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
@@ -110,3 +110,17 @@ async def test_a_name_that_is_part_of_a_teammates_name_does_not_get_the_work(
     clock.pass_by(timedelta(days=3))  # past Ada's cut-off
     card = await (await chat("linus")).card("submit", assignment="A1", text="Tocks.", files=())
     assert "Not for Al King, who cannot hand in any more" in card.text.plain
+
+
+async def test_an_extension_before_the_date_of_the_section_names_the_date_that_counts(
+    grace: Chat, chat: Chats, clock: Clock
+) -> None:
+    await grace.run("sections", section="B", add=["linus"])
+    await grace.run("extend", assignment="A1", student="b", due=clock() + timedelta(days=5))
+    extension = {"assignment": "A1", "student": "linus", "due": clock() + timedelta(days=3)}
+    card = await grace.card("extend", **extension)
+    assert "Linus keeps a later date: Sun 8 Nov 2026 13:00 CET" in card.text.plain
+    reply = await grace.run("extend", **extension)
+    assert "Linus has until Sun 8 Nov 2026 13:00 CET for Clocks" in reply.text.plain
+    (notified,) = await (await chat("linus")).lms.get_all(Extension)
+    assert notified.effective_due == clock() + timedelta(days=5)
