@@ -10,14 +10,10 @@ from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import find_assignment
 from bot.commands.routing import menu_button
 from bot.commands.submissions import router
+from bot.commands.submissions.content_warnings import content_warnings
+from bot.commands.submissions.next_attempt import next_attempt, open_assignment
 from bot.commands.submissions.sheet import criteria_of
-from bot.commands.submissions.submit import (
-    content_warnings,
-    next_attempt,
-    open_assignment,
-    receipt_card,
-    typed_work,
-)
+from bot.commands.submissions.submit import receipt_card, typed_work
 from bot.commands.submissions.work_upload import hand_in_work
 from bot.content.files.photos import is_picture
 from bot.content.files.stamps import ChosenWork, press_of, stamp_for
