@@ -27,8 +27,8 @@ from bot.core.blocks import Badge, Listing, Row
 from bot.core.declarations.arg_kinds import ButtonOption
 from bot.core.declarations.args import Arg
 from bot.core.declarations.confirmation import Confirmation
-from bot.core.declarations.roles import GROUP, MAY_ANNOUNCE, STAFF, STUDENTS
-from bot.core.i18n import N_, LazyText, _, ngettext
+from bot.core.declarations.roles import GROUP, STAFF, STUDENTS
+from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Content, quote
 from bot.replies import PAGE, WORD_SEARCH, button, card, paginate, read_page, saved_card, searched
@@ -37,7 +37,6 @@ from bot.replies.publication import hidden_until, publication_buttons, state_bad
 from bot.replies.text_edits import describe_edits
 from bot.settings.materials import MATERIAL_SETTINGS
 from documents.language.name_order import name_list
-from protos.errors import ERRORS
 from protos.limits import TEXT_CHARACTERS_MAX
 
 NAMES_SHOWN = 30
@@ -171,51 +170,56 @@ class AnnounceArgs(TypedDict):
     outstanding: str | None
 
 
+def _request(chat: Chat, values: AnnounceArgs) -> NewAnnouncement | NewScheduledAnnouncement:
+    announcement = NewAnnouncement(
+        text=values["text"], sections=chat.options.sections, without_work=values["outstanding"] or ""
+    )
+    if values["at"]:
+        return NewScheduledAnnouncement(at=values["at"], announcement=announcement)
+    return announcement
+
+
 @by_section("announce")
 async def preview_announcement(chat: Chat, values: AnnounceArgs) -> Reply:
-    sections = chat.options.sections
-    if not chat.roles & MAY_ANNOUNCE and not (
-        sections and {*sections} <= {*(await chat.lms.account()).sections}
-    ):
-        raise BadValue(str(LazyText(ERRORS["NOT_OWN_SECTIONS"][1])))
+    """Shows the text, and who would get it."""
+    await chat.lms.previewing.post(chat.request_id, _request(chat, values))  # raises the nodes' refusal
     if values["outstanding"]:
-        return await _preview_for_outstanding(chat, values["outstanding"], values)
-    students, instructors = [
-        (await chat.lms.in_current_term().get_part(User, ListSlice(0, 1), enabled_role=role.value)).total
-        for role in (Role.STUDENT, Role.INSTRUCTOR)
-    ]
-    when = [_("It will be sent {when}.", when=chat.calendar.due(values["at"]))] if values["at"] else []
-    if sections:
+        return await _card_for_missing_work(chat, values["outstanding"], values["text"])
+    students = await _count_users(chat, Role.STUDENT)
+    details: list[Content] = [quote(values["text"])]
+    if chat.options.sections:
         question = ngettext(
             "Send this announcement to {count} student?",
             "Send this announcement to {count} students?",
             students,
         )
-        return card(question, quote(values["text"]), *when)
-    return card(
-        _("Send this announcement to the whole course?"),
-        quote(values["text"]),
-        ngettext(
+    else:
+        question = _("Send this announcement to the whole course?")
+        other_instructors = await _count_users(chat, Role.INSTRUCTOR) - 1
+        readers = ngettext(
             "It goes to {count} person (students: {students})",
             "It goes to {count} people (students: {students})",
-            students + instructors - 1,  # without the author
+            students + other_instructors,
             students=students,
-        ),
-        *when,
-    )
-
-
-async def _preview_for_outstanding(chat: Chat, assignment_id: str, values: AnnounceArgs) -> Reply:
+        )
+        details.append(readers)
     if values["at"]:
-        raise BadValue(str(LazyText(ERRORS["WITHOUT_WORK_NOW"][1])))
+        details.append(_("It will be sent {when}.", when=chat.calendar.due(values["at"])))
+    return card(question, *details)
+
+
+async def _count_users(chat: Chat, role: Role) -> int:
+    first = await chat.lms.in_current_term().get_part(User, ListSlice(0, 1), enabled_role=role.value)
+    return first.total
+
+
+async def _card_for_missing_work(chat: Chat, assignment_id: str, text: str) -> Reply:
     assignment = await find_changeable(chat, assignment_id)
     if assignment.rules.on_paper or assignment.opens_later:
         raise BadValue(refusal(assignment, chat.calendar))
     missing = await chat.lms.in_current_term().get_all(
         User, enabled_role="student", without_work=assignment.id, with_zeros=True
     )
-    if not missing:
-        raise BadValue(_("Everybody has handed in {assignment}.", assignment=assignment.label))
     return card(
         ngettext(
             "Send this to {count} student who has not handed in {assignment}?",
@@ -223,8 +227,8 @@ async def _preview_for_outstanding(chat: Chat, assignment_id: str, values: Annou
             len(missing),
             assignment=assignment.label,
         ),
-        quote(values["text"]),
-        name_list(phrases.first_lines((each.name for each in missing), NAMES_SHOWN)),
+        quote(text),
+        name_list(phrases.first_lines((student.name for student in missing), NAMES_SHOWN)),
         _("They do not see who else gets it. Those who hand in before you confirm do not get it."),
     )
 
@@ -246,20 +250,9 @@ async def _preview_for_outstanding(chat: Chat, assignment_id: str, values: Annou
 )
 @by_section("announce")
 async def announce(chat: Chat, values: AnnounceArgs) -> Reply:
-    without_work = values["outstanding"] or ""
-    if values["at"]:
-        content = NewAnnouncement(
-            text=values["text"], sections=tuple(chat.options.sections), without_work=without_work
-        )
-        return scheduled_card(
-            chat,
-            await chat.lms.post(
-                chat.request_id, NewScheduledAnnouncement(at=values["at"], announcement=content)
-            ),
-        )
-    receipt = await chat.lms.post(
-        chat.request_id,
-        NewAnnouncement(text=values["text"], sections=chat.options.sections, without_work=without_work),
-    )
+    request = _request(chat, values)
+    if isinstance(request, NewScheduledAnnouncement):
+        return scheduled_card(chat, await chat.lms.post(chat.request_id, request))
+    receipt = await chat.lms.post(chat.request_id, request)
     title = _("Sent announcement {item}", item=phrases.item_label(receipt.item.id, receipt.item.text))
     return saved_card(receipt, title, buttons=[_edit_button(receipt.item), menu_button("inbox")])
