@@ -7,7 +7,7 @@ from bot.client import File, LmsClient, Receipt
 from bot.client.connection import item_of, post_request, receipt
 from bot.client.types import to_file
 from bot.client.values.questions import Query
-from bot.core.previews.effects import agreed_to, collecting_previews
+from bot.core.previews.effects import collecting_previews
 from protos import lms_pb2 as lms
 from tests import thread_writes
 
@@ -46,8 +46,7 @@ class Queries:
             return await self.client._write(Query, request_id, new)
         with collecting_previews() as previews:
             await self.client.previewing._write(Query, request_id, new)
-        with agreed_to(previews[0].digest):
-            return await self.client._write(Query, request_id, new)
+        return await self.client.agreed_to(previews[0].digest)._write(Query, request_id, new)
 
     async def withdraw(self, request_id: str, query_id: str) -> Receipt[Query]:
         return await self._step(request_id, thread_writes.withdrawal(query_id))

@@ -55,7 +55,7 @@ from bot.core.errors import LmsError
 from bot.core.i18n import N_, _
 from bot.core.messages import Role
 from bot.core.previews.effect_values import Person
-from bot.core.previews.effects import CONSENT, Consent, EffectsChanged, Preview, report
+from bot.core.previews.effects import Consent, EffectsChanged, Preview, report
 from bot.core.previews.rehearsal import REHEARSING, EndOfRehearsal
 from bot.core.previews.score_changes import ScoreChanges, collect
 from bot.core.previews.write_reports import WriteReport, collect_write
@@ -695,7 +695,7 @@ class Calls(Caller):
                     await self._effects(request)
                     raise
             raise EndOfRehearsal
-        consent = CONSENT.get() or Consent()
+        consent = self.options.consent or Consent()
         try:
             response = await self._save(request, consent, try_seconds)
         except LmsError as error:
@@ -746,14 +746,14 @@ class Calls(Caller):
 
     async def _preview(self, request: lms_pb2.PostRequest, try_seconds: float | None) -> lms_pb2.PostResponse:
         """The whole response if the post has a preview, and otherwise only its effects."""
-        request = _asking_for_effects(request)
+        request = _asking_for_effects(request, self.options.consent)
         request.preview = True
         _forget_reads()
         return await self._send(request, try_seconds)
 
     async def _effects(self, request: lms_pb2.PostRequest) -> Preview:
         """The effects without the scores that change, for the cost of a read."""
-        request = _asking_for_effects(request)
+        request = _asking_for_effects(request, self.options.consent)
         _add_time_of_press(request, self.options.times)
         preview = _preview_in(await self._send(request, None))
         if preview.digests:
@@ -869,11 +869,11 @@ def _forget_reads() -> None:
         shared.clear()
 
 
-def _asking_for_effects(request: lms_pb2.PostRequest) -> lms_pb2.PostRequest:
+def _asking_for_effects(request: lms_pb2.PostRequest, consent: Consent | None) -> lms_pb2.PostRequest:
     """A copy with a new id, because a preview must not get the outcome that is stored for a write."""
     request = copy.deepcopy(request)
     request.request_id, request.preview_effects = uuid4().hex, True
-    request.refused_request_id = (CONSENT.get() or Consent()).refused_request
+    request.refused_request_id = consent.refused_request if consent else ""
     return request
 
 

@@ -7,8 +7,7 @@ from itertools import batched
 from bot.client.connection import Calls, post_request
 from bot.client.types import to_message
 from bot.client.values import EmbeddedFile, FileDecision, Origin
-from bot.core.context import using
-from bot.core.previews.effects import CONSENT, Consent
+from bot.core.previews.effects import Consent
 from protos import lms_pb2
 from protos.limits import APPROVED_FILES_MAX, SYNC_RECORDS_AT_ONCE
 
@@ -24,8 +23,8 @@ class SyncRecordCalls(Calls):
     async def approve_files(self, digests: Collection[str]) -> None:
         """Stores the yes to these files, which need not be uploaded yet. Needs no request id."""
         for part in batched(sorted(digests), APPROVED_FILES_MAX, strict=False):
-            with using(CONSENT, Consent(approved_files=frozenset(part))):
-                await self._post(post_request(secrets.token_hex(16), lms_pb2.NewSyncRecords()))
+            approving = self.with_consent(Consent(approved_files=frozenset(part)))
+            await approving._post(post_request(secrets.token_hex(16), lms_pb2.NewSyncRecords()))
 
     async def record_sync(self, origins: Sequence[Origin], decisions: Sequence[FileDecision] = ()) -> None:
         """Needs no request id: a record replaces the one for the same item or path."""

@@ -5,6 +5,8 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any, Protocol, Self
 
+from bot.core.previews.effects import Consent
+
 
 class Uploaded(Protocol):
     @property
@@ -43,6 +45,8 @@ class CallOptions:
     sections: tuple[str, ...] = ()
     """The sections to which lists of students and of their work are limited; empty for the whole class."""
     times: PressTimes = PressTimes()
+    consent: Consent | None = None
+    """None for writes that need no confirmation."""
     sent_with: tuple[Uploaded, ...] = ()
     read_ahead: ReadAhead | None = None
 
@@ -78,6 +82,23 @@ class Caller(ABC):
     def made_at(self, seconds: float) -> Self:
         """Lets work with a deadline count from this time."""
         return self.with_times(replace(self.options.times, made_at=seconds))
+
+    def with_consent(self, consent: Consent | None) -> Self:
+        """Has a write raise EffectsChanged if it would do more than the user has agreed to."""
+        return self.with_options(replace(self.options, consent=consent))
+
+    def agreed_to(self, digest: int) -> Self:
+        """Saves a write only if it still has this digest. For effects that the command has shown itself."""
+        return self.with_consent(Consent(digest))
+
+    def approving(self, files: Iterable[str]) -> Self:
+        """Adds the user's yes to the findings in the files with these digests."""
+        consent = self.options.consent or Consent()
+        return self.with_consent(replace(consent, approved_files=frozenset(files)))
+
+    def unconfirmed(self) -> Self:
+        """Writes without a confirmation, and leaves the user's consent to the command's main write."""
+        return self.with_consent(None)
 
     def sent_together(self, files: Iterable[Uploaded]) -> Self:
         """Has the nodes compare the file of each write with these, which become items of their own."""

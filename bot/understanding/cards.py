@@ -16,6 +16,7 @@ from bot.core.declarations.inputs import Kind
 from bot.core.declarations.roles import ADMINISTRATORS, STAFF
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
+from bot.core.previews.effects import Consent
 from bot.core.previews.rehearsal import ReadOnlyChat, only_reads
 from bot.core.richtext import Content, quote
 from bot.core.turn.dialog_steps import FOLLOW_UP, values
@@ -127,7 +128,7 @@ async def _may_save(chat: Chat, dialog: Dialog) -> bool:
     given = values(command, dialog, {})
     if command.only_shows:
         return not command.only_shows(chat, given)
-    reading: Any = ReadOnlyChat(chat)
+    reading: Any = ReadOnlyChat(chat.with_consent(Consent()))
     return bool(saving) and not await only_reads(lambda: command.run(reading, given))
 
 

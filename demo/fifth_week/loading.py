@@ -55,7 +55,7 @@ from bot.client import (
 )
 from bot.core.bad_values import BadValue
 from bot.core.errors import ignoring
-from bot.core.previews.effects import agreed_to, collecting_previews
+from bot.core.previews.effects import collecting_previews
 from demo import programming
 
 STORY: Final = Path(__file__).with_name("story.toml")
@@ -341,8 +341,7 @@ class _Loader:
         request = NewModeration(thread_id=thread_id, action="endorse", post=post)
         with collecting_previews() as previews:
             await self.instructor.previewing.post(request_id, request)
-        with agreed_to(previews[0].digest):
-            await self.instructor.post(request_id, request)
+        await self.instructor.agreed_to(previews[0].digest).post(request_id, request)
 
     async def _poll(self, poll: Table) -> None:
         new = NewPoll(text=poll["text"], choices=poll["choices"])

@@ -12,7 +12,6 @@ from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.roles import INSTRUCTORS
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply
-from bot.core.previews.effects import CONSENT
 from bot.core.previews.score_changes import ScoreChanges, change_lines
 from bot.core.richtext import lines
 from bot.replies import button, card, saved_card
@@ -66,7 +65,7 @@ async def preview_correction(chat: Chat, values: CorrectGradesArgs) -> Reply | N
     title=N_("Score corrections"),
 )
 async def correct_grades(chat: Chat, values: CorrectGradesArgs) -> Reply:
-    if values["count"] and (consent := CONSENT.get()):
+    if values["count"] and (consent := chat.options.consent):
         consent.keeps_scores = False  # the user has typed how many change
     receipt = await chat.lms.correct_grades(chat.request_id)
     headline = _("Corrected the scores") if receipt.item else _("All scores follow the rules.")

@@ -24,7 +24,6 @@ from bot.core.previews.effect_values import GivesZeros, ReleasesFeedback, Releas
 from bot.core.previews.effects import (
     EffectsChanged,
     Preview,
-    agreed_to,
     collecting_previews,
     report,
 )
@@ -160,8 +159,7 @@ async def release(chat: Chat, prepared: str) -> Reply:
 async def _release_as_shown(chat: Chat, assignment_id: str, digest: int) -> Receipt[int]:
     """Raises BadValue if the nodes refuse it."""
     try:
-        with agreed_to(digest):
-            return await chat.lms.release(f"{chat.request_id}-{assignment_id}", assignment_id)
+        return await chat.lms.agreed_to(digest).release(f"{chat.request_id}-{assignment_id}", assignment_id)
     except EffectsChanged as changed:
         raise BadValue(_("Its grades or submissions have changed meanwhile.")) from changed
     except LmsError as error:

@@ -32,7 +32,7 @@ from bot.core.i18n import N_, _, words_in_all_languages
 from bot.core.messages import Awaited, Reply
 from bot.core.parsing.grader_words import asks_to_go_back, is_for_bot
 from bot.core.previews.effect_values import SavesComments
-from bot.core.previews.effects import CONSENT, EffectsChanged
+from bot.core.previews.effects import EffectsChanged
 from bot.core.richtext import plain
 from bot.replies import card
 from bot.replies.mark_lines import amounts
@@ -155,7 +155,7 @@ class _Handler:
             return await self.apply(chosen, earlier)
         if work.scope.is_regrade and (answer := self._answer_in(line)) is not None:
             return await regrading.confirmation(chat, work, answer)
-        typed, consent = self._read(line), CONSENT.get()
+        typed, consent = self._read(line), chat.options.consent
         is_plain = not (incoming.press or self._was_command or (consent and consent.digest is not None))
         if is_plain and may_be_unseen(chat.prompts, incoming):
             doubt = self._doubt_about(line)
@@ -181,7 +181,7 @@ class _Handler:
         chat, work = self.chat, self.work
         if isinstance(meaning, Comment):
             return await marking.write_typed(chat, work, meaning, only_here=bool(_ONLY_HERE.match(line)))
-        saving.agree_to(None if self._was_command else self.shown)
+        saving.agree_to(chat, None if self._was_command else self.shown)
         try:
             return await saving.save(chat, work, meaning)
         except EffectsChanged as changed:

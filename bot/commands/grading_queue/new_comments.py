@@ -17,7 +17,6 @@ from bot.core.i18n import _, ngettext
 from bot.core.previews.effects import (
     EffectsChanged,
     Preview,
-    agreed_to,
     collecting_previews,
 )
 from bot.replies.mark_lines import amounts, price
@@ -112,8 +111,8 @@ async def _reprice(chat: Chat, work: Work, new: WriteComment, saved: Comment) ->
     effects = [str(each.shown(chat.hides_names)) for each in preview.effects if each.listed]
     if int(new.shown) == preview.digest or not (count or effects):
         try:
-            with agreed_to(preview.digest):
-                await chat.lms.change_comment_everywhere(f"{chat.request_id}-all", change)
+            lms = chat.lms.agreed_to(preview.digest)
+            await lms.change_comment_everywhere(f"{chat.request_id}-all", change)
         except EffectsChanged:
             raise BadValue(_("Something has changed meanwhile, so nothing was saved.")) from None
         return None

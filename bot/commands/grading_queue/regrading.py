@@ -35,7 +35,7 @@ from bot.core.dispatch.prompts import SHOWN
 from bot.core.errors import ignoring, unless_failed
 from bot.core.i18n import _
 from bot.core.messages import Reply
-from bot.core.previews.effects import EffectsChanged, agreed_to
+from bot.core.previews.effects import EffectsChanged
 from bot.core.richtext import lines, quote
 from bot.core.turn import repeatable
 from bot.replies import PAGE_ITEMS, button, card, saved_card
@@ -104,13 +104,14 @@ async def answer_regrade(chat: Chat, work: Work, request: AnswerRegrade) -> Show
         has_read = request.messages_read == len((await chat.lms.get(Regrade, piece.regrade_id)).messages)
         # With 0 the nodes refuse the write, unless it is the repetition of one that they have saved.
         digest = preview.digest if preview and has_read and piece.effects_digest in preview.digests else 0
-        with agreed_to(digest), suppress(EffectsChanged), ignoring("ABORTED"):
+        agreed = chat.agreed_to(digest)
+        with suppress(EffectsChanged), ignoring("ABORTED"):
             if may_release:
-                saved = await chat.lms.grade_piece(
+                saved = await agreed.lms.grade_piece(
                     chat.request_id, work.key, earned, answer, alone=request.alone
                 )
             else:
-                saved = await _save_draft(chat, work, earned, answer, alone=request.alone)
+                saved = await _save_draft(agreed, work, earned, answer, alone=request.alone)
             return await _receipt(chat, work, saved, piece.regrade_id)
     why = _("Nothing was saved, because the grade or the request has changed. Please check them again.")
     return same_work(await current_piece(chat, work, "changed"), work, why)

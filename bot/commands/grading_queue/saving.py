@@ -20,7 +20,7 @@ from bot.core.errors import ignoring
 from bot.core.i18n import _
 from bot.core.messages import Reply
 from bot.core.previews.effect_values import SavesComments
-from bot.core.previews.effects import CONSENT, EffectsChanged
+from bot.core.previews.effects import EffectsChanged
 from bot.replies import saved_card
 from bot.replies.grade_lines import grade_points
 
@@ -37,10 +37,10 @@ async def attempt[T](chat: Chat, work: Work, step: Awaitable[T]) -> T | Outcome:
         return lost_work(work, error)
 
 
-def agree_to(shown: int | None) -> None:
+def agree_to(chat: Chat, shown: int | None) -> None:
     """The next write is refused unless it has the effects that the piece's card has shown. A card of the
     core that was confirmed since has shown more."""
-    if (consent := CONSENT.get()) and not consent.digest and shown is not None:
+    if (consent := chat.options.consent) and not consent.digest and shown is not None:
         consent.digest = shown
 
 
@@ -69,7 +69,7 @@ async def save_piece(chat: Chat, work: Work, request: SavePiece) -> Outcome:
         if not is_as_expected(piece, work, request.expected):
             return await changed_piece(chat, work)
         earned, shown = piece.earned, piece.effects_digest
-    agree_to(shown)
+    agree_to(chat, shown)
     try:
         return await save(chat, work, earned, stops=request.stops, alone=request.alone)
     except EffectsChanged as changed:

@@ -10,7 +10,6 @@ from bot.client import Assignment, Piece, PieceKey, PiecePart, Submission
 from bot.core.dispatch.prompts import SHOWN
 from bot.core.i18n import AnyText
 from bot.core.messages import Button
-from bot.core.previews.effects import unconfirmed
 from bot.replies import button
 from bot.replies.grade_lines import out_of
 
@@ -84,8 +83,7 @@ def points_of(piece: Piece, assignment: Assignment) -> str:
 
 async def current_piece(chat: Chat, work: Work, suffix: str = "again") -> Piece:
     """Claims the piece to read it. That does not use up what the user has agreed to."""
-    with unconfirmed():
-        return await chat.lms.claim(f"{chat.request_id}-{suffix}", work.key)
+    return await chat.lms.unconfirmed().claim(f"{chat.request_id}-{suffix}", work.key)
 
 
 def note_left(chat: Chat, work: Work) -> None:

@@ -62,7 +62,7 @@ from bot.core.errors import unless_failed
 from bot.core.files.file_content import for_screening
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Document, FileRef, OutgoingFile, Reply, Role
-from bot.core.previews.effects import Preview, report, several_writes
+from bot.core.previews.effects import Consent, Preview, report, several_writes
 from bot.core.previews.rehearsal import rehearse
 from bot.core.richtext import Content, italic
 from bot.replies import (
@@ -409,7 +409,9 @@ async def _report_effects(chat: Chat, uploads: Sequence[Upload]) -> None:
 
 
 async def preview_of(chat: Chat, planned: Upload) -> Preview:
-    return Preview.sum_of(await rehearse(partial(planned.save, chat, chat.request_id)))
+    return Preview.sum_of(
+        await rehearse(partial(planned.save, chat.with_consent(Consent()), chat.request_id))
+    )
 
 
 @router.command(
@@ -495,7 +497,7 @@ async def _upload_one(chat: Chat, planned: Upload, values: UploadArgs, unused: S
 async def _upload_several(
     chat: Chat, uploads: Sequence[Upload], values: UploadArgs, unused: Sequence[str]
 ) -> Reply:
-    with several_writes():
+    with several_writes(chat.options.consent):
         await _report_effects(chat, uploads)
     receipt, rows = await save_all(chat, uploads)
     at = values["at"]

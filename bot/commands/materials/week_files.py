@@ -24,7 +24,7 @@ from bot.core.blocks import Listing
 from bot.core.declarations.confirmation import NoCard
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, FileRef, Reply
-from bot.core.previews.effects import Preview, approving
+from bot.core.previews.effects import Preview
 from bot.core.previews.findings import DoubtfulFile
 from bot.core.richtext import bold, lines
 from bot.core.turn import repeatable
@@ -104,15 +104,14 @@ async def add_files(
         if week_title:
             await set_week_title(chat, week, week_title)
         planned = await _planned(chat, week, files)
-        together = chat.sent_together(files)
-        with approving(addition.approved):
-            found = Preview.sum_of([await preview_of(together, each) for each in planned]).doubtful_files
-            held = [each for each in found if each.sha256 not in addition.approved]
-            uploads = [each for each in planned if not _is_among(each.content.file, held)]
-            if not uploads:
-                why = [each.line for each in held]
-                return card(_("Not added"), *why, buttons=_answers(chat, addition, files, held))
-            receipt, rows = await save_all(together, uploads)
+        together = chat.sent_together(files).approving(addition.approved)
+        found = Preview.sum_of([await preview_of(together, each) for each in planned]).doubtful_files
+        held = [each for each in found if each.sha256 not in addition.approved]
+        uploads = [each for each in planned if not _is_among(each.content.file, held)]
+        if not uploads:
+            why = [each.line for each in held]
+            return card(_("Not added"), *why, buttons=_answers(chat, addition, files, held))
+        receipt, rows = await save_all(together, uploads)
         guesses = await guessed_encodings(chat, sent_files)
     unused = unused_lines(files, [each.content for each in planned])
     shown = (await read_outline(chat)).week(week)

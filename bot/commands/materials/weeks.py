@@ -36,7 +36,6 @@ from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.roles import MAY_PUBLISH
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import FileRef, Reply
-from bot.core.previews.effects import unconfirmed
 from bot.core.previews.write_reports import outside_undo
 from bot.core.richtext import lines
 from bot.replies import PAGE, as_current_state, button, card, paginate, saved_card
@@ -122,9 +121,9 @@ async def _move(chat: Chat, material_id: str, number: int) -> Reply:
     await chat.lms.post(chat.request_id, NewWeekChange(week_id=week_id(number), item_ids=[material_id]))
     if old.file and not (old.withdrawn or old.placement.path) and week_named(old.topic) not in {None, number}:
         new = replace(content_of(old), topic=week_name(number, ""), silent=True)
-        with unconfirmed(), outside_undo():
+        with outside_undo():
             await chat.lms.upload_again(old.id, old.file)
-            await chat.lms.post(
+            await chat.lms.unconfirmed().post(
                 f"{chat.request_id}-topic", NewMaterialVersion(material_id=old.id, material=new)
             )
     return replace(_week_card(await read_outline(chat), number, None), saved=True)

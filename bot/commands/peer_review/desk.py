@@ -14,7 +14,6 @@ from bot.core.blocks import Blocks
 from bot.core.declarations.roles import STUDENTS
 from bot.core.i18n import _
 from bot.core.phrases import plain_points
-from bot.core.previews.effects import unconfirmed
 from bot.core.richtext import Text, quote
 
 _review_id = arguments.item_id("B")
@@ -83,6 +82,6 @@ async def send_review(chat: Chat, request: TypedReview) -> ReviewKey:
     current = [(each.criterion, each.maximum // 100) for each in criteria_of(assignment)]
     if current != [(field.criterion, field.maximum) for field in request.fields]:
         raise BadValue(_("The rubric or the maximum has changed. Reload the page, and check your points."))
-    with unconfirmed():  # The fields have shown the review's only effects.
-        await chat.lms.write_review(chat.request_id, review.id, scores, request.feedback)
+    # The fields have shown the review's only effects.
+    await chat.lms.unconfirmed().write_review(chat.request_id, review.id, scores, request.feedback)
     return ReviewKey(request.id)

@@ -22,7 +22,6 @@ from bot.core.bad_values import BadValue
 from bot.core.declarations.actions import Nothing
 from bot.core.declarations.roles import MAY_PUBLISH
 from bot.core.i18n import _
-from bot.core.previews.effects import unconfirmed
 from bot.settings.materials import content_of
 from protos.limits import TITLE_CHARACTERS_MAX, WEEKS_MAX
 
@@ -97,9 +96,8 @@ async def rename_item(chat: Chat, request: ItemTitle) -> Nothing:
     rename = {"M": _rename_material, "P": _rename_scheduled, "A": _rename_assignment}[request.item[0]]
     weeks = (await read_outline(chat)).weeks
     own_week = [week for week in weeks if any(item.id == request.item for item in week.items)]
-    with unconfirmed():
-        await store_guessed_weeks(chat, own_week)
-        await rename(chat, request.item, _title(request.title))
+    await store_guessed_weeks(chat.unconfirmed(), own_week)
+    await rename(chat.unconfirmed(), request.item, _title(request.title))
     return Nothing()
 
 

@@ -206,7 +206,7 @@ async def _change(chat: Chat, values: SectionsArgs) -> Reply:
         kept = set() if change == "move" else {*users[username].sections} - {name}
         wanted[username] = sorted(kept if change == "remove" else {*kept, name})
     with long_work():
-        with several_writes():
+        with several_writes(chat.options.consent):
             for username, new in wanted.items():
                 await previewed(
                     chat.lms.previewing.post(chat.request_id, NewSections(usernames=[username], sections=new))

@@ -20,14 +20,13 @@ from bot.content.files.stamps import ChosenWork, press_of, stamp_for
 from bot.content.files.unreadable_pictures import naming_unreadable, unreadable_pictures, unreadable_warning
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Blocks
-from bot.core.context import using
 from bot.core.declarations.actions import ActionRefused
 from bot.core.declarations.roles import STUDENTS
 from bot.core.dispatch.distress import PERSONAL
 from bot.core.i18n import _
 from bot.core.messages import Button, FileRef, FileUnavailable
 from bot.core.parsing.parser import safe_file
-from bot.core.previews.effects import CONSENT, Consent, EffectsChanged
+from bot.core.previews.effects import Consent, EffectsChanged
 from bot.core.richtext import Content, lines
 from bot.core.turn.passwords import without_passwords
 from bot.replies import button
@@ -136,7 +135,7 @@ async def _sheet(chat: Chat, assignment_id: str, sent_at: datetime | None, kept:
     assignment, preview = attempt.assignment, attempt.preview
     listed = [each.text.with_times(chat.calendar.absolute) for each in preview.effects if each.listed]
     details = Blocks(lines(*attempt.details(), *hand_in_notes(assignment), *listed))
-    refused = kept if kept and preview.is_late else (CONSENT.get() or Consent()).refused_request
+    refused = kept if kept and preview.is_late else (chat.options.consent or Consent()).refused_request
     return WorkSheet(
         assignment.title,
         WorkCard(attempt.headline, details, f"{preview.digest:x}", refused),
@@ -172,21 +171,20 @@ async def hand_in(chat: Chat, request: HandIn) -> HandedIn:
         raise BadValue(_("Please send your work as text or files."))
     text = typed_work(work.text) if work.text.strip() else ""
     consent = replace(
-        CONSENT.get() or Consent(), refused_request=request.refused, only_time=request.only_time
+        chat.options.consent or Consent(), refused_request=request.refused, only_time=request.only_time
     )
     unreadable = await unreadable_pictures(chat, files)
     try:
         press = await press_of(chat, request.work, request.stamp, files)
         sent_at = sent_earlier.sent_time(press.claimed_at, chat.calendar) if press else None
-        pressed = chat.made_at(press.at if press else chat.incoming.sent_at)
-        with using(CONSENT, consent):
-            try:
-                note_id = f"{chat.request_id}-time"
-                receipt = await hand_in_work(pressed, work.assignment, text, files, sent_at, note_id=note_id)
-            except EffectsChanged:
-                card = (await _sheet(pressed, work.assignment, sent_at, request.refused)).card
-                why = _("Not handed in yet. Check this, and press again.")
-                raise ActionRefused(why, HandedIn(card=card)) from None
+        pressed = chat.made_at(press.at if press else chat.incoming.sent_at).with_consent(consent)
+        try:
+            note_id = f"{chat.request_id}-time"
+            receipt = await hand_in_work(pressed, work.assignment, text, files, sent_at, note_id=note_id)
+        except EffectsChanged:
+            card = (await _sheet(pressed, work.assignment, sent_at, request.refused)).card
+            why = _("Not handed in yet. Check this, and press again.")
+            raise ActionRefused(why, HandedIn(card=card)) from None
     except FileUnavailable as error:
         raise BadValue(str(error)) from error
     _close_question(chat, work.assignment)

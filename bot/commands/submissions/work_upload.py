@@ -15,12 +15,11 @@ from bot.client.drafts import ending
 from bot.content.files.office_pages import convert_if_idle
 from bot.content.files.photos import ready_work, too_many, with_fewer_photos
 from bot.core.chat_state import Dialog
-from bot.core.context import using
 from bot.core.errors import unless_failed
 from bot.core.files.file_content import part_of
 from bot.core.i18n import _
 from bot.core.messages import FileRef, FileUnavailable
-from bot.core.previews.effects import CONSENT, Consent, EffectsChanged
+from bot.core.previews.effects import Consent, EffectsChanged
 from bot.replies import ReadyFile, upload_ready
 from protos.limits import ANSWER_PLACES_MAX, DRAFT_FILE_BYTES_MAX
 
@@ -48,7 +47,7 @@ async def hand_in_work(
     """Turns the files into a submission, which ends the draft. A caller that keeps nothing between its tries
     gives each the same `note_id`, under which the nodes note the time. Raises EffectsChanged, LmsError and
     FileUnavailable."""
-    work, consent = await ready_work(chat, files), CONSENT.get() or Consent()
+    work, consent = await ready_work(chat, files), chat.options.consent or Consent()
     if why := too_many(files, len(work.files)):
         raise FileUnavailable(why)
     shorter_files = await with_fewer_photos(chat, files) if consent.only_time else []
@@ -103,7 +102,7 @@ async def _upload_in_time(chat: Chat, files: Sequence[ReadyFile], hand_in: _Hand
     """Uploads the files, and has the time noted if that is slow. Raises LmsError and FileUnavailable."""
     if not files:
         return
-    consent = CONSENT.get() or Consent()
+    consent = chat.options.consent or Consent()
     uploading = asyncio.create_task(upload_ready(chat, files))
     try:
         await asyncio.wait([uploading], timeout=PATIENCE_SECONDS)
@@ -129,6 +128,6 @@ def _is_outage(error: BaseException | None) -> bool:
 async def _note_time(chat: Chat, hand_in: _HandIn, request_id: str) -> str:
     """Returns the id of the request whose refusal has the time; empty if there is none."""
     consent = Consent(only_time=True)
-    with using(CONSENT, consent), suppress(EffectsChanged, LmsError):  # the hand-in reports other refusals
-        await hand_in(chat.lms, request_id)
+    with suppress(EffectsChanged, LmsError):  # the hand-in reports other refusals
+        await hand_in(chat.lms.with_consent(consent), request_id)
     return consent.refused_request

@@ -4,6 +4,11 @@ from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, field
 from enum import Enum, auto
 
+from bot.client import LmsClient
+
+type Run = Callable[[LmsClient, str], Awaitable[object]]
+"""Makes a change with this client, which has the consent to it, and with this request id."""
+
 
 class Section(Enum):
     """The sections of the list, in the order in which they are shown."""
@@ -59,8 +64,7 @@ class Line:
 class Step(Line):
     """A line that changes the course."""
 
-    run: Callable[[str], Awaitable[object]] = field(kw_only=True)
-    """Makes the change. Its argument is a request id."""
+    run: Run = field(kw_only=True)
     effects: frozenset[int] = field(default=frozenset(), kw_only=True)
     """The digests of the effects that it had when it was planned."""
     runs_last: bool = field(default=False, kw_only=True)

@@ -6,7 +6,6 @@ two is simply repeated: the item equals its entry, and is recognized by that.
 
 import asyncio
 import hashlib
-import secrets
 import shlex
 from collections.abc import Sequence
 from datetime import datetime
@@ -38,12 +37,11 @@ from bot.content.course_folder.plan_weeks import plan_weeks
 from bot.content.course_folder.plan_weights import plan_weights
 from bot.content.course_folder.progress import SILENT, Progress, changes_done
 from bot.content.course_folder.steps import Plan
-from bot.core.context import SHARED_READS, using
+from bot.core.context import SHARED_READS
 from bot.core.dates import Calendar
 from bot.core.i18n import _
 from bot.core.messages import Role
-from bot.core.previews.effects import CONSENT, Consent, EffectsChanged, Preview, unconfirmed
-from bot.core.previews.rehearsal import rehearse
+from bot.core.previews.effects import Consent, EffectsChanged, Preview
 
 READINGS_MAX = 20
 READING_PAUSE_SECONDS = 0.2
@@ -122,8 +120,7 @@ async def carry_out(
     """Stores the answers, and runs these steps of the plan. Returns why steps were refused; the others are
     done. `as_shown` refuses a step with effects that the plan lacks. Raises LmsError without the nodes."""
     with long_work() as work:
-        with unconfirmed():
-            await plan.lms.record_sync(plan.new_origins, plan.records())
+        await plan.lms.unconfirmed().record_sync(plan.new_origins, plan.records())
         if steps and plan.screening.approved:
             await plan.lms.approve_files(plan.screening.approved)
         refusals = []
@@ -133,8 +130,10 @@ async def carry_out(
                 refusals.append(f"{step.name}: {why}")
                 continue
             try:
-                with using(CONSENT, _consent(plan, step, as_shown=as_shown)):
-                    await step.run(hashlib.sha256(f"{request_id} {place} {step.key}".encode()).hexdigest())
+                agreed = plan.lms.with_consent(_consent(plan, step, as_shown=as_shown))
+                await step.run(
+                    agreed, hashlib.sha256(f"{request_id} {place} {step.key}".encode()).hexdigest()
+                )
             except EffectsChanged as changed:
                 refusals.append(f"{step.name}: {_why_refused(changed.preview)}")
             except LmsError as error:
@@ -162,7 +161,7 @@ async def _unagreed_solution(plan: Plan, step: Step) -> str:
     """Nobody reads a script's list, so an early solution is an open question until it has an answer."""
     if not step.runs_last or plan.is_told_to_publish(step):
         return ""
-    preview = Preview.sum_of(await rehearse(lambda: step.run(secrets.token_hex(16))))
+    preview = Preview.sum_of(await plan.rehearse(step))
     if not preview.secrets:
         return ""
     answer = shlex.quote(f"{Verb.PUBLISH} {step.key}")

@@ -93,7 +93,7 @@ async def _change_sent(plan: Plan, entry: Entry[TimedAnnouncement], sent: Announ
 
 
 def _only_origin(plan: Plan, entry: Entry[TimedAnnouncement], item: Item[TimedAnnouncement]) -> Step:
-    return Step(Section.CHANGE, item.name, (), entry.key, run=lambda _id: _record(plan, entry, item.id))
+    return Step(Section.CHANGE, item.name, (), entry.key, run=lambda lms, _id: _record(lms, entry, item.id))
 
 
 def _too_late(plan: Plan, entry: Entry[TimedAnnouncement]) -> None:
@@ -137,8 +137,8 @@ async def _change_state(plan: Plan, entry: Entry[TimedAnnouncement], item: Item[
     return bool(change) or not item.value.published
 
 
-async def _record(plan: Plan, entry: Entry[TimedAnnouncement], item_id: str) -> None:
-    await plan.lms.record_sync([entry.origin(item_id)])
+async def _record(lms: LmsClient, entry: Entry[TimedAnnouncement], item_id: str) -> None:
+    await lms.record_sync([entry.origin(item_id)])
 
 
 async def _change(plan: Plan, entry: Entry[TimedAnnouncement], item: Item[TimedAnnouncement]) -> None:
@@ -184,8 +184,8 @@ async def _schedule(
     async def preview(request_id: str) -> None:
         await post(plan.lms.previewing, request_id)
 
-    async def run(request_id: str) -> None:
-        await _record(plan, entry, await post(plan.lms, request_id))
+    async def run(lms: LmsClient, request_id: str) -> None:
+        await _record(lms, entry, await post(lms, request_id))
 
     section = Section.CHANGE if scheduled_id else Section.SCHEDULE
     await plan.add(Step(section, name_of(new.content), details, entry.key, run=run), preview)

@@ -36,7 +36,7 @@ from bot.content.course_folder.origins import (
     state_setting,
 )
 from bot.content.course_folder.plan_states import add_with_state, as_removal, state_change
-from bot.content.course_folder.steps import Plan, overwritten, section_of_missing
+from bot.content.course_folder.steps import Plan, overwritten, posting, section_of_missing
 from bot.content.files.archives import portable_name
 from bot.content.files.hidden_parts import removed_from_file, removed_from_text
 from bot.content.quiz_formats.groups import describe_groups
@@ -191,7 +191,7 @@ async def plan_assignments(plan: Plan, default_late: LatePolicy | None) -> dict[
         elif await _create(plan, entry, ids, default_late):
             ids[entry.key] = plan.item_ids[entry.path] = ""
     for item in missing:
-        withdraw = partial(plan.lms.post, request=NewAssignmentWithdrawal(assignment_id=item.id))
+        withdraw = posting(NewAssignmentWithdrawal(assignment_id=item.id))
         details = [WorkSoFar(item.work)] if item.work else []
         run = as_removal(plan, item, item.value[0].state, withdraw)
         step = Step(section_of_missing(item), item.name, details, item.id, run=run, decides_points=True)
@@ -281,7 +281,7 @@ async def _create(
     async def post(lms: LmsClient, request_id: str, rules: AssignmentRules) -> str:
         task = request_id, content.title, content.instructions
         if new.questions:
-            await upload_pictures(plan.lms, new.questions, new.pictures)
+            await upload_pictures(lms, new.questions, new.pictures)
             quiz = await lms.add_quiz(
                 *task,
                 content.due,
@@ -298,10 +298,10 @@ async def _create(
         await post(plan.lms.previewing, request_id, replace(content.rules, files=()))
         return await asyncio.to_thread(_hidden_parts, new)
 
-    async def run(request_id: str) -> None:
-        await _upload(plan, new, ())
-        ids[entry.key] = await post(plan.lms, request_id, content.rules)
-        await plan.record(entry, ids[entry.key], embedded)
+    async def run(lms: LmsClient, request_id: str) -> None:
+        await _upload(plan, lms, new, ())
+        ids[entry.key] = await post(lms, request_id, content.rules)
+        await plan.record(lms, entry, ids[entry.key], embedded)
 
     opens = content.rules.opens
     when = [calendar.absolute(opens)] if opens is not None and opens > calendar.now() else []
@@ -371,13 +371,13 @@ async def _change(plan: Plan, entry: Entry[FolderAssignment], item: Item[Existin
             found += [*describe_effects(effects), *([regraded] if effects.quiz_grades else [])]
         return found
 
-    async def run(request_id: str) -> None:
+    async def run(lms: LmsClient, request_id: str) -> None:
         if "files" in changed:
-            await _upload(plan, new, old.rules.files)
+            await _upload(plan, lms, new, old.rules.files)
         if changed:
             await upload_pictures(lms, after.questions, new.pictures)
             await lms.change_assignment(request_id, _request(old, after, changed))
-        await plan.record(entry, item.id, embedded, old.placement)
+        await plan.record(lms, entry, item.id, embedded, old.placement)
 
     details = _describe(plan, changed, before, after)
     details += embedded.details(old.placement)
@@ -442,7 +442,7 @@ def _hidden_parts(new: FolderAssignment) -> list[str]:
     return [each for each in found if each]
 
 
-async def _upload(plan: Plan, new: FolderAssignment, known: Sequence[File]) -> None:
+async def _upload(plan: Plan, lms: LmsClient, new: FolderAssignment, known: Sequence[File]) -> None:
     for source, file in zip(new.attachments, new.content.rules.files, strict=True):
         if file not in known:
-            await plan.upload(source)
+            await plan.upload(lms, source)

@@ -4,7 +4,6 @@ import asyncio
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime
-from functools import partial
 
 from bot.client import (
     File,
@@ -43,7 +42,7 @@ from bot.content.course_folder.origins import (
 )
 from bot.content.course_folder.plan_schedule import cancellation, cancelled_items, describe_move
 from bot.content.course_folder.plan_states import add_with_state, as_removal, state_change
-from bot.content.course_folder.steps import Plan, overwritten, section_of_missing
+from bot.content.course_folder.steps import Plan, overwritten, posting, section_of_missing
 from bot.content.files.archives import portable_name
 from bot.content.files.caption_names import is_captions, recordings_for
 from bot.content.files.hidden_parts import removed_from_file
@@ -115,7 +114,7 @@ async def plan_materials(plan: Plan, materials: Sequence[Material], scheduled: S
         if item.value.at is None and item.origin and _is_recording_from_chat(item):
             await _withdraw_captions(plan, item, item.origin)
         elif item.value.at is None:
-            withdraw = partial(plan.lms.post, request=NewMaterialWithdrawal(material_id=item.id))
+            withdraw = posting(NewMaterialWithdrawal(material_id=item.id))
             run = as_removal(plan, item, item.value.state, withdraw)
             await plan.add(Step(section_of_missing(item), item.name, key=item.id, run=run))
         elif item.value.at > plan.calendar.now():
@@ -231,17 +230,17 @@ def _hint(content: NewMaterial) -> str:
 async def _create(
     plan: Plan, entry: Entry[FolderMaterial], about_file: list[str], *, is_hidden: bool = False
 ) -> None:
-    lms, new, content = plan.lms, entry.value, entry.value.content
+    new, content = entry.value, entry.value.content
     later = new.opens if new.opens and new.opens > plan.calendar.now() else None
     embedded = await _embedded(plan, new, content, later)
     week = plan.contents.awaited_week(entry.path)
     if is_hidden := week is None and (is_hidden or new.published is False):
         later = None
 
-    async def run(request_id: str) -> None:
-        await plan.upload(new.source)
+    async def run(lms: LmsClient, request_id: str) -> None:
+        await plan.upload(lms, new.source)
         if new.captions:
-            await plan.upload(new.captions)
+            await plan.upload(lms, new.captions)
         if week is not None:
             id_ = (
                 await lms.post(
@@ -256,7 +255,7 @@ async def _create(
             id_ = (await lms.post(request_id, NewScheduledMaterial(at=later, material=content))).item.id
         else:
             id_ = (await lms.post(request_id, content)).item.id
-        await plan.record(entry, id_, embedded)
+        await plan.record(lms, entry, id_, embedded)
 
     details = [*([plan.calendar.absolute(later)] if later else []), *about_file, *embedded.details()]
     details += await _about_captions(new, None, content.captions)
@@ -297,11 +296,11 @@ async def _change(
         await plan.record_unchanged(entry.key, entry, item.id, embedded, before)
         return
 
-    async def run(request_id: str) -> None:
+    async def run(lms: LmsClient, request_id: str) -> None:
         if only_moves and moves:
             await lms.post(request_id, NewScheduleChange(scheduled_id=old.id, at=later or now))
         elif has_new_content or moves:
-            await _upload_files(plan, content, new, old)
+            await _upload_files(plan, lms, content, new, old)
             if old.is_unpublished and old.material_id and not moves:
                 await lms.post(request_id, NewMaterialVersion(material_id=old.material_id, material=content))
             elif old.is_unpublished and not moves:
@@ -320,7 +319,7 @@ async def _change(
                     request_id,
                     NewMaterialVersion(material_id=old.id, material=replace(content, silent=silent)),
                 )
-        await plan.record(entry, item.id, embedded, before)
+        await plan.record(lms, entry, item.id, embedded, before)
 
     details += embedded.details(before)
     details += overwritten(_LABELS[name] for name in differences.from_both)
@@ -363,24 +362,26 @@ async def _withdraw_captions(plan: Plan, recording: Item[_Existing], origin: Ori
     if not old.captions or synced.get("file") != recording.settings["captions"]:
         return
 
-    async def run(request_id: str) -> None:
-        await plan.lms.post(
+    async def run(lms: LmsClient, request_id: str) -> None:
+        await lms.post(
             request_id,
             NewMaterialVersion(material_id=recording.id, material=replace(old, captions=None, silent=True)),
         )
-        await plan.lms.record_sync([replace(origin, settings=encoded({**synced, "file": ""}))])
+        await lms.record_sync([replace(origin, settings=encoded({**synced, "file": ""}))])
 
     await plan.add(Step(Section.WITHDRAW, old.captions.name, key=recording.id, run=run))
 
 
-async def _upload_files(plan: Plan, content: NewMaterial, new: FolderMaterial, old: _Existing) -> None:
+async def _upload_files(
+    plan: Plan, lms: LmsClient, content: NewMaterial, new: FolderMaterial, old: _Existing
+) -> None:
     if new.captions and content.captions != old.content.captions:
-        await plan.upload(new.captions)
+        await plan.upload(lms, new.captions)
     if content.captions and content.file.sha256 == old.content.file.sha256:
         return  # nodes that know captions need no second upload of the recording
     # A file from the chat is uploaded again, because a colleague may have sent it.
     is_in_folder = content.file.sha256 == new.content.file.sha256
-    await (plan.upload(new.source) if is_in_folder else plan.lms.upload_again(old.id, content.file))
+    await (plan.upload(lms, new.source) if is_in_folder else lms.upload_again(old.id, content.file))
 
 
 def _merged_captions(new: NewMaterial, item: Item[_Existing], differences: Differences) -> File | None:

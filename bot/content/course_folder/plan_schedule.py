@@ -2,13 +2,12 @@
 
 from collections.abc import Sequence
 from datetime import datetime
-from functools import partial
 from typing import Any
 
 from bot.client import NewScheduleChange, Scheduled
 from bot.content.course_folder.lines import Step
 from bot.content.course_folder.origins import Item, remembered
-from bot.content.course_folder.steps import Plan, section_of_missing
+from bot.content.course_folder.steps import Plan, posting, section_of_missing
 from bot.core.i18n import _
 
 
@@ -32,7 +31,7 @@ def cancelled_items(plan: Plan, scheduled: Sequence[Scheduled], *, with_setting:
 
 
 def cancellation(plan: Plan, item: Item[Any], scheduled_id: str, name: str) -> Step:
-    cancel = partial(plan.lms.post, request=NewScheduleChange(scheduled_id=scheduled_id, at=None))
+    cancel = posting(NewScheduleChange(scheduled_id=scheduled_id, at=None))
     return Step(
         section_of_missing(item), name, [plan.calendar.absolute(item.value.at)], scheduled_id, run=cancel
     )

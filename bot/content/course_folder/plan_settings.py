@@ -1,6 +1,6 @@
 """The steps for the settings of the course. Each part has an origin, under the key of its first setting."""
 
-from bot.client import LatePolicy, Origin
+from bot.client import LatePolicy, LmsClient, Origin
 from bot.content.course_folder.folder import COURSE_FILE
 from bot.content.course_folder.folder_settings import FolderPart
 from bot.content.course_folder.lines import Section, Step
@@ -50,9 +50,9 @@ async def _plan_part(plan: Plan, part: FolderPart) -> None:
     async def preview(request_id: str) -> None:
         await source.write(plan.lms.previewing, request_id, {field: new})
 
-    async def run(request_id: str) -> None:
-        await source.write(plan.lms, request_id, {field: new})
-        await plan.lms.record_sync([origin])
+    async def run(lms: LmsClient, request_id: str) -> None:
+        await source.write(lms, request_id, {field: new})
+        await lms.record_sync([origin])
 
     details = [
         first.shown(part.record, plan.calendar),

@@ -4,20 +4,18 @@ An entry without `published` leaves the state as it is, so no other change in th
 staff have unpublished. Only an item that a sync has withdrawn returns with its file.
 """
 
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Any
 
-from bot.client import NewPublication, Publication, PublicationState
-from bot.content.course_folder.lines import Line, Section, Step
+from bot.client import LmsClient, NewPublication, Publication, PublicationState
+from bot.content.course_folder.lines import Line, Run, Section, Step
 from bot.content.course_folder.origins import PUBLISHED, REMOVED, Entry, Item, encoded, remembered
 from bot.content.course_folder.steps import Plan, StepPreview
 from bot.core.i18n import _
-from bot.core.previews.effects import CONSENT, Preview, collecting_previews, report, unconfirmed
-from bot.core.previews.rehearsal import REHEARSING, rehearse
-
-Run = Callable[[str], Awaitable[object]]
+from bot.core.previews.effects import Preview, collecting_previews, report
+from bot.core.previews.rehearsal import REHEARSING
 
 
 @dataclass(frozen=True, slots=True)
@@ -72,21 +70,20 @@ async def add_with_state(
     request = NewPublication(items=[after])
     hidden = NewPublication(items=[replace(after, state=PublicationState.UNPUBLISHED, at=None)])
 
-    async def run(request_id: str) -> None:
+    async def run(lms: LmsClient, request_id: str) -> None:
         """Students get neither the new content of what is hidden, nor the old content of what returns."""
         if REHEARSING.get():  # It ends at the first write, and looks for the solution of open work.
-            await plan.lms.post(request_id, request)
+            await lms.post(request_id, request)
         if change.restores:
             # The nodes cannot preview the change of a withdrawn item, so its effects are not known.
-            with unconfirmed():
-                await plan.lms.post(f"{request_id[:32]}-hidden", hidden)
-                await step.run(request_id)
+            await lms.unconfirmed().post(f"{request_id[:32]}-hidden", hidden)
+            await step.run(lms.unconfirmed(), request_id)
         else:
             if change.before is PublicationState.PUBLISHED:
-                await plan.lms.post(f"{request_id[:32]}-hidden", hidden)
-            await step.run(request_id)
+                await lms.post(f"{request_id[:32]}-hidden", hidden)
+            await step.run(lms, request_id)
         if change.before is not PublicationState.PUBLISHED:
-            await _set_state(plan, f"{request_id[:32]}-state", request)
+            await _set_state(lms, f"{request_id[:32]}-state", request)
 
     async def preview_both(request_id: str) -> Sequence[str] | None:
         with collecting_previews() as previews:
@@ -100,7 +97,7 @@ async def add_with_state(
         ]
         if change.restores:
             return warnings
-        for each in await rehearse(lambda: step.run(request_id)):
+        for each in await plan.rehearse(step):
             report(each)
         return [*warnings, *((await preview(request_id) if preview else None) or ())]
 
@@ -109,13 +106,13 @@ async def add_with_state(
     return await plan.add(both, preview_both)
 
 
-async def _set_state(plan: Plan, request_id: str, request: NewPublication) -> None:
+async def _set_state(lms: LmsClient, request_id: str, request: NewPublication) -> None:
     """The step has just changed the item, so only warnings must still be those that the list has shown."""
-    if (consent := CONSENT.get()) and consent.effects is not None:
+    if (consent := lms.options.consent) and consent.effects is not None:
         with collecting_previews() as previews:
-            await plan.lms.previewing.post(request_id, request)
+            await lms.previewing.post(request_id, request)
         consent.effects |= {each.digest for each in Preview.sum_of(previews).effects if not each.listed}
-    await plan.lms.post(request_id, request)
+    await lms.post(request_id, request)
 
 
 def _line(plan: Plan, change: StateChange) -> tuple[Section, list[str]]:
@@ -130,12 +127,12 @@ def _line(plan: Plan, change: StateChange) -> tuple[Section, list[str]]:
 def as_removal(plan: Plan, item: Item[Any], state: PublicationState, withdraw: Run) -> Run:
     """Notes in the origin that the item was withdrawn only because the folder lacks it."""
 
-    async def run(request_id: str) -> None:
-        await withdraw(request_id)
+    async def run(lms: LmsClient, request_id: str) -> None:
+        await withdraw(lms, request_id)
         if item.origin:
             origin = next((each for each in plan.new_origins if each.item_id == item.id), item.origin)
             before = "unpublished" if state is PublicationState.UNPUBLISHED else "published"
             settings = encoded({**remembered(origin), REMOVED: before})
-            await plan.lms.record_sync([replace(origin, settings=settings)])
+            await lms.record_sync([replace(origin, settings=settings)])
 
     return run

@@ -10,6 +10,7 @@ from bot.client import (
     Assignment,
     Autograder,
     AutograderSettings,
+    LmsClient,
     NewAutograder,
     NewTrial,
     Origin,
@@ -46,15 +47,15 @@ async def plan_tests(plan: Plan, ids: Mapping[str, str]) -> None:
         elif remembered(origin) and assignment_id in autograded:
             details = [_("Their reports are deleted. Grades stay.")]
             name = _("Remove the tests of “{title}”", title=task.content.title)
-            run = partial(_remove, plan, assignment_id)
+            run = partial(_remove, assignment_id)
             await plan.add(Step(Section.CHANGE, name, details, _key(task), run=run, decides_points=True))
         elif origin:
             plan.remember(Origin(item_id=origin.item_id))
 
 
-async def _remove(plan: Plan, assignment_id: str, request_id: str) -> None:
-    await plan.lms.remove_autograder(request_id, assignment_id)
-    await plan.lms.record_sync([Origin(item_id=_origin_id(assignment_id))])
+async def _remove(assignment_id: str, lms: LmsClient, request_id: str) -> None:
+    await lms.remove_autograder(request_id, assignment_id)
+    await lms.record_sync([Origin(item_id=_origin_id(assignment_id))])
 
 
 async def _set(
@@ -86,7 +87,7 @@ async def _set(
         """Only the nodes read the archive. The preview of a trial needs no assignment."""
         if not has_new_files:
             return []
-        file = await plan.upload(tests.archive)
+        file = await plan.upload(lms, tests.archive)
         trial = (
             await lms.previewing.post(
                 request_id, NewTrial(assignment_id="", settings=replace(new, criterion=""), files=[file])
@@ -100,7 +101,7 @@ async def _set(
             *exercises.access_lines(trial.settings),
         ]
 
-    async def run(request_id: str) -> None:
+    async def run(lms: LmsClient, request_id: str) -> None:
         if not ids[task.place]:
             return  # The assignment was refused, and the list says why.
         await lms.post(request_id, NewAutograder(assignment_id=ids[task.place], settings=new))

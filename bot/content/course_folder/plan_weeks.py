@@ -6,6 +6,7 @@ from datetime import datetime
 from bot.arguments.weeks import week_name
 from bot.client import (
     Assignment,
+    LmsClient,
     Material,
     NewWeekChange,
     NewWeekOrder,
@@ -59,7 +60,7 @@ async def _plan_week(
     unpublished: Sequence[str],
 ) -> None:
     """`unpublished` are the paths of the items that the course would publish with the week."""
-    lms, now, key = plan.lms, plan.calendar.now(), f"week {new.number}"
+    now, key = plan.calendar.now(), f"week {new.number}"
     paths = [path for path in new.items if path in plan.item_ids]
     positions = {path: each.position for path, each in placements.items() if each.week == new.number}
     placed = sorted(filter(positions.get, paths), key=lambda path: positions[path])
@@ -74,7 +75,7 @@ async def _plan_week(
         return
     later = new.publish_at if new.publish_at and new.publish_at > now else None
 
-    async def run(request_id: str) -> None:
+    async def run(lms: LmsClient, request_id: str) -> None:
         item_ids = (
             [plan.item_ids[path] for path in paths if plan.item_ids[path]] if "items" in changed else []
         )
@@ -115,9 +116,9 @@ async def _plan_order(plan: Plan, stored: Mapping[int, Week]) -> None:
         plan.remember(origin)
         return
 
-    async def run(request_id: str) -> None:
-        await plan.lms.post(request_id, NewWeekOrder(week_ids=[week_id(each) for each in wanted]))
-        await plan.lms.record_sync([origin])
+    async def run(lms: LmsClient, request_id: str) -> None:
+        await lms.post(request_id, NewWeekOrder(week_ids=[week_id(each) for each in wanted]))
+        await lms.record_sync([origin])
 
     details = [", ".join(map(str, wanted)), *overwritten([name] if differences.from_both else [])]
     await plan.add(Step(Section.CHANGE, name, details, _ORDER, run=run, runs_last=True))

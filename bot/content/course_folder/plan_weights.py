@@ -4,7 +4,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from bot.arguments.letter_scales import exact_percent
-from bot.client import GradeGroup, GradeWeights, Origin, RuleWork, TotalRule, weights_change
+from bot.client import GradeGroup, GradeWeights, LmsClient, Origin, RuleWork, TotalRule, weights_change
 from bot.content.course_folder.folder import COURSE_FILE
 from bot.content.course_folder.lines import Section, Step
 from bot.content.course_folder.origins import Settings, compare, digest, encoded, remembered
@@ -116,7 +116,7 @@ async def plan_weights(plan: Plan, ids: Mapping[str, str]) -> None:
             request_id, weights_change(weights.groups, rules, weights.uncounted)
         )
 
-    async def run(request_id: str) -> None:
+    async def run(lms: LmsClient, request_id: str) -> None:
         with_new_ids = _Weights(plan, ids, stored)
         change = weights_change(with_new_ids.groups, with_new_ids.rules, with_new_ids.uncounted)
         await lms.set_grade_weights(request_id, change)

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from bot.client import EmbeddedFile, File, FileDecision, LmsClient, LmsError, Origin, Placement
+from bot.client.contract import Post
 from bot.content.course_folder.answers import ABOUT_IDENTITY, Answer, Verb
 from bot.content.course_folder.choices import Choices
 from bot.content.course_folder.contents import Contents
@@ -14,7 +15,7 @@ from bot.content.course_folder.embedding import Embedded
 from bot.content.course_folder.entries import described
 from bot.content.course_folder.folder import FolderFile
 from bot.content.course_folder.identity import Matching
-from bot.content.course_folder.lines import Line, Section, Step
+from bot.content.course_folder.lines import Line, Run, Section, Step
 from bot.content.course_folder.origins import (
     PUBLISHED,
     REMOVED,
@@ -29,7 +30,7 @@ from bot.core.dates import Calendar
 from bot.core.i18n import _
 from bot.core.phrases import quoted
 from bot.core.previews.effect_values import ChangesUnit
-from bot.core.previews.effects import Preview, collecting_previews, report
+from bot.core.previews.effects import Consent, Preview, collecting_previews, report
 from bot.core.previews.rehearsal import REHEARSING, rehearse
 
 _REFUSALS = frozenset(
@@ -38,6 +39,11 @@ _REFUSALS = frozenset(
 
 StepPreview = Callable[[str], Awaitable[Sequence[str] | None]]
 """Gets a request id, and changes nothing. Returns further details. Raises LmsError as the step would."""
+
+
+def posting(request: Post[Any]) -> Run:
+    """Returns the `run` of a step that only makes this write."""
+    return lambda lms, request_id: lms.post(request_id, request)
 
 
 @dataclass(slots=True)
@@ -97,7 +103,7 @@ class Plan:
             self.remarks.append(replace(step, section=Section.REFUSED, details=[self.refusal(error)]))
             return False
         if not any(each.digests for each in previews):
-            previews = await rehearse(lambda: step.run(secrets.token_hex(16))) or previews
+            previews = await self.rehearse(step) or previews
         found = Preview.sum_of(previews)
         if found.secrets and self.asks and not self.is_told_to_publish(step):
             why = _(
@@ -120,6 +126,10 @@ class Plan:
             report(replace(found, effects=tuple(effects), doubtful_files=()))
         return True
 
+    async def rehearse(self, step: Step) -> list[Preview]:
+        """Previews the first write of the step."""
+        return await rehearse(lambda: step.run(self.lms.with_consent(Consent()), secrets.token_hex(16)))
+
     def is_told_to_publish(self, step: Step) -> bool:
         return any(each.verb == Verb.PUBLISH and each.key == step.key for each in self.answers)
 
@@ -134,33 +144,39 @@ class Plan:
         if origin != self.origins.get(origin.item_id):
             self.new_origins.append(origin)
 
-    async def upload(self, source: FolderFile) -> File:
+    async def upload(self, lms: LmsClient, source: FolderFile) -> File:
         """Sends the same content only once, also if many items use it."""
         file = described(source)
         if file.sha256 not in self._uploaded and not REHEARSING.get():
-            await self.lms.upload(file.name, file.media_type, source.content())
+            await lms.upload(file.name, file.media_type, source.content())
             self._uploaded.add(file.sha256)
         return file
 
     async def record(
-        self, entry: Entry[Any], item_id: str, embedded: Embedded, before: Placement | None = None
+        self,
+        lms: LmsClient,
+        entry: Entry[Any],
+        item_id: str,
+        embedded: Embedded,
+        before: Placement | None = None,
     ) -> None:
         """Ends a step: stores the item's pictures and includes, and its origin."""
         self.item_ids[entry.path] = item_id
         if embedded.files or (before and before.embedded):
             files = [
-                EmbeddedFile(path=str(each.path), file=await self.upload(each)) for each in embedded.files
+                EmbeddedFile(path=str(each.path), file=await self.upload(lms, each))
+                for each in embedded.files
             ]
-            await self.lms.record_embedded(item_id, embedded.text_sha256, files)
-        await self.lms.record_sync([entry.origin(item_id)])
+            await lms.record_embedded(item_id, embedded.text_sha256, files)
+        await lms.record_sync([entry.origin(item_id)])
 
     async def record_unchanged(
         self, name: str, entry: Entry[Any], item_id: str, embedded: Embedded, before: Placement
     ) -> None:
         """An item without other changes needs a step only if its pictures or includes differ."""
 
-        async def run(_request_id: str) -> None:
-            await self.record(entry, item_id, embedded, before)
+        async def run(lms: LmsClient, _request_id: str) -> None:
+            await self.record(lms, entry, item_id, embedded, before)
 
         if embedded.changes(before):
             details = embedded.details(before)

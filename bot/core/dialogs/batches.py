@@ -24,7 +24,7 @@ from bot.core.dialogs.row_names import row_name
 from bot.core.errors import LmsError
 from bot.core.i18n import AnyText, _
 from bot.core.messages import FileUnavailable, Reply
-from bot.core.previews.effects import EffectsChanged, agreed_to
+from bot.core.previews.effects import EffectsChanged
 from bot.core.previews.score_changes import collecting_scores, with_score_changes
 from bot.core.references import plain_titles
 from bot.core.richtext import Content, Text, bold, join, lines
@@ -164,8 +164,8 @@ class Batches:
         self._chat.running = row
         made_at = self._replies.with_send_times(row).timing.made_at
         chat = self._chat.with_times(PressTimes(made_at, row.timing.first_sent))
-        with agreed_to(row.effects or 0), collecting_scores() as changes:
-            reply = await command.run(chat, steps.values(command, row, {}))
+        with collecting_scores() as changes:
+            reply = await command.run(chat.agreed_to(row.effects or 0), steps.values(command, row, {}))
         if isinstance(reply, Reply):
             return with_score_changes(reply, changes)
         await self._chat.send(reply)

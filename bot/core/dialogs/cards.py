@@ -9,7 +9,6 @@ from bot.core import phrases
 from bot.core.blocks import Table, rearranged
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
-from bot.core.context import using
 from bot.core.declarations.arg_kinds import DecidingArg
 from bot.core.declarations.confirmation import PREPARED, Card, NoCard
 from bot.core.errors import BadArgument, LmsError
@@ -17,7 +16,6 @@ from bot.core.i18n import AnyText, LazyText, _
 from bot.core.messages import Button, FileUnavailable, Reply
 from bot.core.previews.effect_values import ReleasesGrade, TextForClass
 from bot.core.previews.effects import (
-    CONSENT,
     Consent,
     Effect,
     EffectsChanged,
@@ -165,8 +163,9 @@ class Cards:
         request = self._conversation.running = replace(draft, request_id=token_hex(16))
         consent = Consent(refused_request=steps.refused_request(draft), only_time=True)
         try:
-            with using(CONSENT, consent):
-                await command.run(self._conversation, steps.values(command, draft, self._secrets))
+            await command.run(
+                self._conversation.with_consent(consent), steps.values(command, draft, self._secrets)
+            )
         except EffectsChanged:
             draft = steps.with_refusal(draft, request.request_id)
         except LmsError, FileUnavailable:
@@ -179,31 +178,31 @@ class Cards:
         return await self.draw(command, replace(draft, effects=None))
 
     async def _draw_unsaved(self, command: Command, dialog: Dialog) -> Drawn:
+        chat = self._conversation.with_consent(Consent(refused_request=steps.refused_request(dialog)))
         self._conversation.draws_card = True
         try:
-            with using(CONSENT, Consent(refused_request=steps.refused_request(dialog))):
-                return await self._with_previews(command, dialog)
+            return await self._with_previews(chat, command, dialog)
         finally:
             self._conversation.draws_card = False
 
-    async def _with_previews(self, command: Command, dialog: Dialog) -> Drawn:
-        drawn = await self._own_card(command, dialog)
-        has_classroom = self._conversation.registry.services is not None
+    async def _with_previews(self, chat: ChatConversation, command: Command, dialog: Dialog) -> Drawn:
+        drawn = await self._own_card(chat, command, dialog)
+        has_classroom = chat.registry.services is not None
         if drawn.previews or not has_classroom or not (drawn.card or dialog.asks_about_effects):
             return drawn
-        chat: Any = ReadOnlyChat(self._conversation)
+        reading: Any = ReadOnlyChat(chat.with_consent(Consent()))
         values = steps.values(command, drawn.dialog, self._secrets)
         rejected: list[BadArgument] = []
-        previews = await rehearse(lambda: command.run(chat, values), rejected)
+        previews = await rehearse(lambda: command.run(reading, values), rejected)
         if any(not each.listed for preview in previews for each in preview.effects):
             # The card describes these effects itself, so what it has read must not be older than they are.
-            drawn = await self._own_card(command, dialog)
+            drawn = await self._own_card(chat, command, dialog)
         return replace(drawn, previews=tuple(previews), rejected=next(iter(rejected), None))
 
-    async def _own_card(self, command: Command, dialog: Dialog) -> Drawn:
+    async def _own_card(self, chat: ChatConversation, command: Command, dialog: Dialog) -> Drawn:
         values = steps.values(command, dialog, self._secrets)
         with collecting_previews() as previews:
-            own = await command.confirm.card(self._conversation, values) if command.confirm else None
+            own = await command.confirm.card(chat, values) if command.confirm else None
         if isinstance(own, Card | NoCard):
             # The button of an earlier card must not send other input. A draft has only one card.
             is_other = values.get(PREPARED, own.prepared) != own.prepared and not dialog.origin
@@ -212,12 +211,12 @@ class Cards:
         card = own.reply if isinstance(own, Card) else own
         only_repeats_input = isinstance(own, Card) and own.only_repeats_input
         # A plain message saves nothing without a card.
-        reader = self._conversation.registry.understanding if dialog.intent else None
+        reader = chat.registry.understanding if dialog.intent else None
         if isinstance(card, Reply):
             # The card of a grade is only about its files.
-            if reader and command.grades and (understood := await reader.card(self._conversation, dialog)):
+            if reader and command.grades and (understood := await reader.card(chat, dialog)):
                 card = replace(understood, text=lines(understood.text, card.text), brief=None)
-            repeats = only_repeats_input and self._conversation.incoming.form is not None
+            repeats = only_repeats_input and chat.incoming.form is not None
             return Drawn(
                 dialog,
                 card,
@@ -225,11 +224,9 @@ class Cards:
                 tuple(previews),
                 repeats_form=repeats,
             )
-        if own is None and command.only_shows and command.only_shows(self._conversation, values):
+        if own is None and command.only_shows and command.only_shows(chat, values):
             return Drawn(dialog, None)
-        return Drawn(
-            dialog, await reader.card(self._conversation, dialog) if reader else None, None, tuple(previews)
-        )
+        return Drawn(dialog, await reader.card(chat, dialog) if reader else None, None, tuple(previews))
 
     def _with_effects(self, command: Command, card: Reply | None, preview: Preview) -> Reply:
         """Without a card of the command, all effects are listed."""

@@ -7,7 +7,7 @@ from bot.core.bad_values import BadFiles, BadValue
 from bot.core.call_options import PressTimes
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
-from bot.core.context import SHARED_READS, using
+from bot.core.context import SHARED_READS
 from bot.core.declarations.arg_kinds import DecidingArg, PasswordArg, SecretArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.confirmation import PREPARED
@@ -29,7 +29,7 @@ from bot.core.errors import LmsError
 from bot.core.i18n import N_, AnyText, _
 from bot.core.messages import FileUnavailable, Reply
 from bot.core.parsing.vocabulary import confirms
-from bot.core.previews.effects import CONSENT, Consent, EffectsChanged, digest_in
+from bot.core.previews.effects import Consent, EffectsChanged, digest_in
 from bot.core.previews.score_changes import collecting_scores, with_score_changes
 from bot.core.richtext import lines, plain
 from bot.core.turn import dialog_steps as steps
@@ -345,8 +345,8 @@ class DialogRunner(DialogReplies):
             PressTimes(made_at, dialog.timing.first_sent, steps.work_times(dialog))
         )
         try:
-            with using(CONSENT, consent), collecting_scores() as changes:
-                reply = await command.run(chat, values)
+            with collecting_scores() as changes:
+                reply = await command.run(chat.with_consent(consent), values)
         except EffectsChanged as changed:
             await self.advance(
                 steps.after_refusal(self._with_press(dialog)),

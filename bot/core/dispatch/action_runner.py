@@ -11,7 +11,7 @@ from bot.core.declarations.actions import Action, ActionRefused
 from bot.core.dialogs.cards import Cards
 from bot.core.errors import LmsError
 from bot.core.messages import Reply
-from bot.core.previews.effects import CONSENT, Consent, EffectsChanged
+from bot.core.previews.effects import EffectsChanged
 from bot.core.previews.write_reports import collecting_writes
 from bot.core.richtext import Text, lines, plain
 from bot.core.turn.conversation import ChatConversation
@@ -51,11 +51,11 @@ class ActionConversation(ChatConversation):
 
 async def run_action(chat: ChatConversation, call: ActionCall) -> ActionOutcome:
     """Raises LmsError if the session has ended, or the nodes have not decided."""
-    chat = chat.in_term(chat.state.past_term).with_times(PressTimes(chat.incoming.sent_at, call.first_sent))
+    chat = chat.in_term(chat.state.past_term).agreed_to(call.effects)
+    chat = chat.with_times(PressTimes(chat.incoming.sent_at, call.first_sent))
     with (
         using_locale(chat.state),
         using(SHARED_READS, None if call.action.writes else {}),
-        using(CONSENT, Consent(call.effects)),
         collecting_writes() as writes,
     ):
         outcome = await _outcome(chat, call)

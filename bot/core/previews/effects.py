@@ -1,13 +1,13 @@
 """What a write would do, as the nodes preview it, and what the user has seen of that.
 
-The client reports every preview here, and sends every write with the digest of the current `Consent`. So a
+The client reports every preview here, and sends every write with the digest of its `Consent`. So a
 command does nothing to get either.
 """
 
 import base64
 import re
 from collections.abc import Iterable, Iterator
-from contextlib import AbstractContextManager, contextmanager
+from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass, replace
 from datetime import datetime
@@ -148,25 +148,8 @@ class Consent:
         return True
 
 
-CONSENT: ContextVar[Consent | None] = ContextVar("consent", default=None)
 PREVIEWS: ContextVar[list[Preview] | None] = ContextVar("previews", default=None)
 _shown = LRUCache[int, frozenset[int]](SHOWN_MAX)
-
-
-def agreed_to(digest: int) -> AbstractContextManager[None]:
-    """For a write whose effects the command has shown itself. Unless they still have this digest, the write
-    raises EffectsChanged."""
-    return using(CONSENT, Consent(digest))
-
-
-def approving(files: Iterable[str]) -> AbstractContextManager[None]:
-    """For writes with the files of these digests, to whose findings the user has said yes."""
-    return using(CONSENT, replace(CONSENT.get() or Consent(), approved_files=frozenset(files)))
-
-
-def unconfirmed() -> AbstractContextManager[None]:
-    """For writes that need no confirmation. They leave the user's consent to the command's main write."""
-    return using(CONSENT, None)
 
 
 @contextmanager
@@ -184,13 +167,13 @@ def report(preview: Preview) -> None:
 
 
 @contextmanager
-def several_writes() -> Iterator[None]:
+def several_writes(consent: Consent | None) -> Iterator[None]:
     """A command previews its writes in here, before it makes the first. Raises EffectsChanged
     if they have effects to which the user has not agreed."""
     with collecting_previews() as found:
         yield
     preview = Preview.sum_of(found)
-    if (consent := CONSENT.get()) is not None:
+    if consent is not None:
         if preview.unapproved_files and not consent.approve_files_of(preview):
             raise EffectsChanged(preview)
         needs_yes = preview.scores or preview.secrets

@@ -11,7 +11,7 @@ from typing import Any
 from bot.core.bad_values import BadValue
 from bot.core.context import using
 from bot.core.errors import BadArgument, LmsError
-from bot.core.previews.effects import CONSENT, Consent, EffectsChanged, Preview, collecting_previews
+from bot.core.previews.effects import EffectsChanged, Preview, collecting_previews
 
 REHEARSING: ContextVar[bool] = ContextVar("rehearsing", default=False)
 
@@ -21,7 +21,8 @@ _READING = frozenset(
     | {"hides_names", "streams_files", "options"}
 )
 _VIEWS = frozenset(
-    {"in_current_term", "in_sections", "with_times", "made_at", "sent_together", "reading_ahead"}
+    {"with_options", "in_current_term", "in_sections", "with_times", "made_at", "reading_ahead"}
+    | {"with_consent", "agreed_to", "approving", "unconfirmed", "sent_together"}
 )
 """The methods that return the chat with other options."""
 
@@ -53,10 +54,9 @@ async def rehearse(
     run: Callable[[], Awaitable[object]], rejected: list[BadArgument] | None = None
 ) -> list[Preview]:
     """Returns nothing if `run` reaches no write. `rejected` gets an argument that it would ask for again.
-    Other errors are left to the real run."""
+    Other errors are left to the real run. Give `run` a new `Consent`, so that it cannot change the user's."""
     with (
         using(REHEARSING, True),
-        using(CONSENT, Consent()),
         collecting_previews() as previews,
         suppress(EndOfRehearsal, LmsError, BadValue),
     ):
@@ -72,7 +72,7 @@ async def rehearse(
 
 async def only_reads(run: Callable[[], Awaitable[object]]) -> bool:
     """Whether `run` gets to its end without a write. Raises its errors, because a write may follow them."""
-    with using(REHEARSING, True), using(CONSENT, Consent()), collecting_previews():
+    with using(REHEARSING, True), collecting_previews():
         try:
             await run()
         except EndOfRehearsal, EffectsChanged:

@@ -6,8 +6,6 @@ import pytest
 from bot.client import LmsClient, NewAnnouncement
 from bot.client.cluster import problem_lines
 from bot.client.node_versions import RULES_VERSION_MIN, UPGRADE_FIRST
-from bot.core.context import using
-from bot.core.previews.effects import CONSENT, Consent
 from tests.bot.client.scripted_cluster import ID, client, impatient, nodes, refusal_of_a_write, requests
 from tests.bot.client.scripted_node import Answer, Context, ScriptedNode, broken_off, refused
 
@@ -74,8 +72,7 @@ async def test_a_write_is_never_sent_again_without_its_digest(
 ) -> None:
     for node in nodes:
         node.script = [refusal]
-    with using(CONSENT, Consent(digest=7)):
-        error = await refusal_of_a_write(client)
+    error = await refusal_of_a_write(client.agreed_to(7))
     assert (error.code, error.message) == ("UNAVAILABLE", UPGRADE_FIRST)
     assert [each.effects_digest for each in requests(nodes)] == [7]
     await refusal_of_a_write(client)

@@ -12,13 +12,12 @@ from bot.client import LmsClient
 from bot.core.bad_values import BadValue
 from bot.core.chat_state import ChatState, Dialog, Session, Settings
 from bot.core.command import Command
-from bot.core.context import using
 from bot.core.declarations.confirmation import PREPARED, Card, NoCard
 from bot.core.declarations.running_chat import RunningChat, Services
 from bot.core.declarations.understanding import Recent
 from bot.core.errors import LmsError
 from bot.core.messages import FileRef, Incoming, Reply, Role, StreamedReply
-from bot.core.previews.effects import CONSENT, Consent, EffectsChanged, agreed_to
+from bot.core.previews.effects import Consent, EffectsChanged
 from bot.core.registry import Registry
 from bot.core.richtext import plain
 from tests.bot.place import Place
@@ -87,8 +86,7 @@ class Chat(RunningChat[LmsClient, Registry]):
         """Run a command that the nodes refuse unless the user has seen its effects."""
         with pytest.raises(EffectsChanged) as unseen:
             await self.run(name, **values)
-        with agreed_to(unseen.value.preview.digest):
-            return await self.run(name, **values)
+        return await self.agreed_to(unseen.value.preview.digest).run(name, **values)
 
     async def typed(self, name: str, arg: str, words: str) -> str:
         """The value with usernames in the place of names, as the core passes it on."""
@@ -152,8 +150,7 @@ class Chat(RunningChat[LmsClient, Registry]):
         if confirm and isinstance(shown := await self.preview(name)(values), Card | NoCard):
             values[PREPARED] = shown.prepared
         try:
-            with using(CONSENT, Consent()):
-                await self.run(name, **values)
+            await self.with_consent(Consent()).run(name, **values)
         except EffectsChanged as refused:
             return "\n".join(each.line for each in refused.preview.doubtful_files)
         return ""

@@ -30,7 +30,6 @@ from bot.client import (
     weights_change,
 )
 from bot.content.course_folder.lines import Section
-from bot.core.previews.effects import approving
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 from tests.bot.commands.sync.term_folder import Chats
@@ -235,27 +234,27 @@ async def test_the_export_of_any_course_syncs_back_with_no_change(
             late_days_max=pick([None, 0, 2]),
         )
         task = request_id(), pick(TITLES), pick(TEXTS)
+        approving = lms.approving([each.sha256 for each in rules.files])  # one can be named like a solution
         if random.random() < 0.3:
             questions = [
                 QuizQuestion(
                     text="Which?", points=1, choices=("a", "b"), right=(1,), hundredths=pick([0, 50])
                 )
             ]
-            adding = lms.add_quiz(*task, due, handed_in, questions, practice=pick([False, True]))
+            adding = approving.add_quiz(*task, due, handed_in, questions, practice=pick([False, True]))
         else:
             on_paper = replace(
                 rules,
                 on_paper=True,
                 rubric=(RubricLine(criterion="the proof", points=7), RubricLine(criterion="style", points=3)),
             )
-            adding = lms.add_assignment(*task, 10, due, pick([rules, handed_in, on_paper]))
-        with approving([each.sha256 for each in rules.files]):  # one can be named like a solution
-            ids.append((await adding).item.id)
+            adding = approving.add_assignment(*task, 10, due, pick([rules, handed_in, on_paper]))
+        ids.append((await adding).item.id)
         material = pick(TITLES), pick(["", *TITLES]), files[0], pick([False, True]), pick([False, True])
         new = dict(zip(("title", "topic", "file", "silent", "unquotable"), material, strict=True))
         if random.random() < 0.5:
-            with approving([files[0].sha256]):  # its title can be that of a solution
-                await lms.post(request_id(), NewMaterial(**new))
+            # Its title can be that of a solution.
+            await lms.approving([files[0].sha256]).post(request_id(), NewMaterial(**new))
             await lms.post(request_id(), NewAnnouncement(text=pick(TEXTS[1:])))
         else:
             await lms.post(request_id(), NewScheduledMaterial(at=later, material=NewMaterial(**new)))

@@ -13,7 +13,6 @@ from bot.content.course_folder.plan import carry_out
 from bot.content.course_folder.report import describe
 from bot.content.course_folder.screening import Doubt
 from bot.core.declarations.arg_kinds import FilesArg
-from bot.core.previews.effects import approving
 from documents.file_names import Meant, meant_by
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
@@ -155,8 +154,8 @@ async def test_a_copy_of_a_scheduled_solution_is_held_back(chat: Chats, clock: C
 async def test_a_copy_of_a_file_of_an_unopened_assignment_is_held_back(chat: Chats, clock: Clock) -> None:
     grace, opens = await chat("grace"), clock() + timedelta(days=2)
     files, due = (grace.attach("a.md", SOLVED.encode()),), opens + timedelta(days=2)
-    with approving([sha256(SOLVED.encode()).hexdigest()]):
-        await grace.run("newassignment", title="Check", points=5, due=due, opens=opens, files=files)
+    approving = grace.approving([sha256(SOLVED.encode()).hexdigest()])
+    await approving.run("newassignment", title="Check", points=5, due=due, opens=opens, files=files)
     folder = {"course.toml": '[[material]]\nfile = "notes/*"', "notes/b.md": SOLVED}
     assert list((await planned(grace, folder)).screening.held_back) == ["notes/b.md"]
 

@@ -10,7 +10,6 @@ import docx
 from PIL import Image
 
 from bot.client import AssignmentRules, File, LmsClient, NewMaterial, NewScheduledMaterial
-from bot.core.previews.effects import approving
 from documents.screening import instructions_digest
 from tests.world import sign_in
 
@@ -121,8 +120,8 @@ class Course:
     async def publish(self, name: str, content: str | bytes, title: str = "") -> str:
         (file,) = await self._upload("grace", {name: content})
         grace = await self.of("grace")
-        with approving([file.sha256]):
-            return (await grace.post(str(uuid4()), NewMaterial(title=title or name, file=file))).item.id
+        approving = grace.approving([file.sha256])
+        return (await approving.post(str(uuid4()), NewMaterial(title=title or name, file=file))).item.id
 
     async def schedule(self, name: str, content: str) -> str:
         (file,) = await self._upload("grace", {name: content})
@@ -136,8 +135,10 @@ class Course:
     async def assign(self, instructions: str = "Sort.", files: dict | None = None, **rules) -> str:
         rules = AssignmentRules(files=await self._upload("grace", files or {}), **rules)
         grace = await self.of("grace")
-        with approving([instructions_digest(instructions), *(each.sha256 for each in rules.files)]):
-            receipt = await grace.add_assignment(str(uuid4()), "Sorting", instructions, 20, in_days(7), rules)
+        approving = grace.approving(
+            [instructions_digest(instructions), *(each.sha256 for each in rules.files)]
+        )
+        receipt = await approving.add_assignment(str(uuid4()), "Sorting", instructions, 20, in_days(7), rules)
         return receipt.item.id
 
     async def hand_in(self, username: str, assignment: str, files: dict, text: str = "") -> str:

@@ -6,7 +6,7 @@ from uuid import uuid4
 import pytest
 
 from bot.client import ListSlice, NewPostDeletion, NewPostReport, NewReply, NewThreadMark, Thread
-from bot.core.previews.effects import agreed_to, collecting_previews
+from bot.core.previews.effects import collecting_previews
 from tests.bot.web.client import Page, buttons_of, text_of
 from tests.bot.web.documents import Course
 from tests.bot.web.panels import result
@@ -59,8 +59,7 @@ async def test_nothing_that_a_student_does_under_a_pseudonym_changes_what_staff_
     entry = NewReply(thread_id="Q3", text="For the FAQ.", endorse=True)
     with collecting_previews() as previews:
         await as_grace.previewing.post(uuid4().hex, entry)
-    with agreed_to(previews[0].digest):
-        await as_grace.post(uuid4().hex, entry)
+    await as_grace.agreed_to(previews[0].digest).post(uuid4().hex, entry)
     await as_grace.post(uuid4().hex, NewReply(thread_id="Q4", text="An answer."))
     await as_ada.post(uuid4().hex, NewReply(thread_id="Q4", text="Thank you."))
 

@@ -2,11 +2,11 @@
 
 from collections.abc import Awaitable, Callable
 from datetime import timedelta
-from functools import partial
 
 import pytest
 
 from bot.client import (
+    LmsClient,
     Material,
     NewExtension,
     NewMaterial,
@@ -16,14 +16,12 @@ from bot.client import (
     NewScheduledMaterial,
     NewUndo,
 )
+from bot.client.contract import Post
 from bot.content.course_folder.plan import carry_out
-from bot.core.context import using
 from bot.core.previews.effects import (
-    CONSENT,
     Consent,
     EffectsChanged,
     Preview,
-    approving,
     collecting_previews,
 )
 from tests.bot.commands.chatting import Chat
@@ -34,7 +32,6 @@ from tests.solo.classroom import SoloClassroom
 pytestmark = pytest.mark.slow
 
 TITLE = "Homework 1 solutions"
-Write = Callable[[str], Awaitable[object]]
 
 
 @pytest.fixture
@@ -52,15 +49,14 @@ async def titles(grace: Chat) -> list[str]:
     return [each.title for each in await grace.lms.get_all(Material)]
 
 
-async def asked(write: Write, digest: int | None = None) -> Preview:
-    with using(CONSENT, Consent(digest, keeps_scores=True)), pytest.raises(EffectsChanged) as refused:
-        await write(request_id())
+async def asked(lms: LmsClient, write: Post, digest: int | None = None) -> Preview:
+    with pytest.raises(EffectsChanged) as refused:
+        await lms.with_consent(Consent(digest, keeps_scores=True)).post(request_id(), write)
     return refused.value.preview
 
 
-async def agree(write: Write, shown: Preview, id_: str = "") -> None:
-    with using(CONSENT, Consent(shown.digest)):
-        await write(id_ or request_id())
+async def agree(lms: LmsClient, write: Post, shown: Preview, id_: str = "") -> None:
+    await lms.agreed_to(shown.digest).post(id_ or request_id(), write)
 
 
 @pytest.mark.parametrize("way", ["upload", "replace", "schedule", "move"])
@@ -69,22 +65,23 @@ async def test_every_write_names_those_who_can_hand_in_and_needs_a_yes(
 ) -> None:
     lms, new, soon = grace.lms, await material(grace), clock() + timedelta(hours=1)
     await lms.post(request_id(), await material(grace, "Notes"))
-    with using(CONSENT, Consent(keeps_scores=True)):
-        await lms.post(request_id(), NewScheduledMaterial(at=clock() + timedelta(2), material=new))
-    write: Write = {
-        "upload": lambda id_: lms.post(id_, new),
-        "replace": lambda id_: lms.post(id_, NewMaterialVersion(material_id="M1", material=new)),
-        "schedule": lambda id_: lms.post(id_, NewScheduledMaterial(at=soon, material=new)),
-        "move": lambda id_: lms.post(id_, NewScheduleChange(scheduled_id="P1", at=soon)),
+    await lms.with_consent(Consent(keeps_scores=True)).post(
+        request_id(), NewScheduledMaterial(at=clock() + timedelta(2), material=new)
+    )
+    write = {
+        "upload": new,
+        "replace": NewMaterialVersion(material_id="M1", material=new),
+        "schedule": NewScheduledMaterial(at=soon, material=new),
+        "move": NewScheduleChange(scheduled_id="P1", at=soon),
     }[way]
-    shown = await asked(write)
+    shown = await asked(grace.lms, write)
     assert "Ada" in str(shown.effects[-1].text)
-    await asked(write, digest=0)
+    await asked(grace.lms, write, digest=0)
     assert TITLE not in await titles(grace)
-    await agree(write, shown, id_ := request_id())
+    await agree(grace.lms, write, shown, id_ := request_id())
     clock.time += timedelta(hours=2)
     classroom.run_scheduled()
-    await agree(write, Preview(), id_)  # a retry gets the stored outcome
+    await agree(grace.lms, write, Preview(), id_)  # a retry gets the stored outcome
     assert (await titles(grace)).count(TITLE) == 1
 
 
@@ -95,22 +92,19 @@ async def test_an_undo_that_brings_a_solution_back_needs_a_yes(grace: Chat, cloc
     await grace.lms.post(
         request_id(), NewExtension(assignment_id="A1", student="ada", due=clock() + timedelta(1))
     )
-    write = partial(grace.lms.post, request=NewUndo(undo_ids=(withdrawn.report.undo_id,)))
-    shown = await asked(write, digest=0)
+    write = NewUndo(undo_ids=(withdrawn.report.undo_id,))
+    shown = await asked(grace.lms, write, digest=0)
     assert "Ada" in str(shown.effects[-1].text)
-    await agree(write, shown, id_ := request_id())
-    await agree(write, shown, id_)  # a retry gets the stored outcome
+    await agree(grace.lms, write, shown, id_ := request_id())
+    await agree(grace.lms, write, shown, id_)  # a retry gets the stored outcome
     assert not (await grace.lms.get(Material, "M1")).withdrawn
 
 
 async def test_a_yes_does_not_cover_a_later_extension(
     grace: Chat, clock: Clock, classroom: SoloClassroom
 ) -> None:
-    write = partial(
-        grace.lms.post,
-        request=NewScheduledMaterial(at=clock() + timedelta(1), material=await material(grace)),
-    )
-    await agree(write, await asked(write))
+    write = NewScheduledMaterial(at=clock() + timedelta(1), material=await material(grace))
+    await agree(grace.lms, write, await asked(grace.lms, write))
     await grace.lms.post(
         request_id(), NewExtension(assignment_id="A1", student="ada", due=clock() + timedelta(5))
     )
@@ -125,14 +119,14 @@ async def test_a_client_that_cannot_ask_approves_the_file_but_agrees_to_nothing_
     new = await material(grace)
     with pytest.raises(EffectsChanged):
         await grace.lms.post(request_id(), new)
-    with approving([new.file.sha256]):
-        await grace.lms.post(request_id(), new)
+    await grace.lms.approving([new.file.sha256]).post(request_id(), new)
     await grace.lms.post(request_id(), NewScheduledMaterial(at=clock() + timedelta(1), material=new))
     clock.time += timedelta(hours=25)
     classroom.run_scheduled()
     assert await titles(grace) == [TITLE]
-    with approving([new.file.sha256]):
-        await grace.lms.post(request_id(), NewScheduleChange(scheduled_id="P1", at=clock()))
+    await grace.lms.approving([new.file.sha256]).post(
+        request_id(), NewScheduleChange(scheduled_id="P1", at=clock())
+    )
     classroom.run_scheduled()
     assert await titles(grace) == [TITLE, TITLE]
 

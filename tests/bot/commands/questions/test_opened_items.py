@@ -10,7 +10,6 @@ from threading import Event
 import pytest
 
 from bot.client import AssignmentRules, ListSlice, NewMaterial
-from bot.core.previews.effects import approving
 from lms_cluster.tutor_client.client import QuestionRejected
 from protos.tutor_pb2 import GetLLMAnswerRequest, GetLLMAnswerResponse
 from tests.bot.commands.questions.asking import (
@@ -172,8 +171,9 @@ async def test_the_tutor_gets_nothing_that_the_student_may_not_read(tmp_path: Pa
         later = AssignmentRules(opens=NOW + timedelta(days=1))
         await alan.add_assignment("set-exam", "Exam", "A SECRET task.", 10, DUE, later)
         file = await alan.upload("key.md", "text/markdown", b"A SECRET key.")
-        with approving([file.sha256]):
-            await alan.post("upload-key", NewMaterial(title="Key", file=file, unquotable=True))
+        await alan.approving([file.sha256]).post(
+            "upload-key", NewMaterial(title="Key", file=file, unquotable=True)
+        )
         await everybody.sign_in("linus")
         for number, id_ in enumerate(("S1", "S2", "A3", "M2", "M9", "Q1", "A" + "9" * 25)):
             text = f"what is this, try {number}"

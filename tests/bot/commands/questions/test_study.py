@@ -19,7 +19,6 @@ from bot.client import (
     TutorPolicy,
 )
 from bot.content.study.requests import split_exclusion
-from bot.core.previews.effects import approving
 from tests.bot.commands.questions.asking import instructor, last_reply, reply
 from tests.bot.everybody import NOW, Conversations, conversations
 from tests.query_client import Queries
@@ -166,10 +165,9 @@ async def attach(room: Conversations, title: str, name: str, text: str, **rules:
     alan = await instructor(room)
     files = (await alan.upload(name, "text/markdown", text.encode()),)
     due, given = NOW + timedelta(days=7), AssignmentRules(files=files, **rules)
-    with approving([files[0].sha256]):
-        await alan.add_assignment(
-            f"attach-{name.partition('.')[0]}", title, "See the file.", 10, due, rules=given
-        )
+    await alan.approving([files[0].sha256]).add_assignment(
+        f"attach-{name.partition('.')[0]}", title, "See the file.", 10, due, rules=given
+    )
 
 
 async def index_sheets(room: Conversations, count: int) -> None:
