@@ -50,7 +50,7 @@ from bot.client.types import (
 )
 from bot.client.values import Filter, Readable, TestRun
 from bot.core.call_options import Caller, CallOptions, PressTimes
-from bot.core.context import SHARED_READS, using
+from bot.core.context import using
 from bot.core.errors import LmsError
 from bot.core.i18n import N_, _
 from bot.core.messages import Role
@@ -603,16 +603,15 @@ class Calls(Caller):
     async def _get(
         self, request: lms_pb2.GetRequest, try_seconds: float | None = None
     ) -> lms_pb2.GetResponse:
-        shared, key = SHARED_READS.get(), self._key_of(request)
-        response: lms_pb2.GetResponse | None = shared.get(key) if shared else None
+        shared, key = self.options.shared_reads, self._key_of(request)
+        response: lms_pb2.GetResponse | None = shared.get(key)
         response = response or self._read_ahead(request)
         if response is None:
             with using(REHEARSING, False):
                 response = await self._call(
                     lambda stub: stub.Get, request, try_seconds or READ_SECONDS, self._bearer
                 )
-            if shared is not None:
-                shared[key] = response
+            shared.keep(key, response)
         note_reads(response.items, response.applied_index, is_list=not request.id)
         return response
 
@@ -722,7 +721,7 @@ class Calls(Caller):
     async def _save(
         self, request: lms_pb2.PostRequest, consent: Consent, try_seconds: float | None
     ) -> lms_pb2.PostResponse:
-        _forget_reads()
+        self.options.shared_reads.clear()
         if first_sent := self.options.times.first_sent:
             request.first_sent.FromSeconds(int(first_sent))
         if consent.only_time:
@@ -748,7 +747,7 @@ class Calls(Caller):
         """The whole response if the post has a preview, and otherwise only its effects."""
         request = _asking_for_effects(request, self.options.consent)
         request.preview = True
-        _forget_reads()
+        self.options.shared_reads.clear()
         return await self._send(request, try_seconds)
 
     async def _effects(self, request: lms_pb2.PostRequest) -> Preview:
@@ -757,7 +756,7 @@ class Calls(Caller):
         _add_time_of_press(request, self.options.times)
         preview = _preview_in(await self._send(request, None))
         if preview.digests:
-            _forget_reads()
+            self.options.shared_reads.clear()
         report(preview)
         return preview
 
@@ -862,11 +861,6 @@ def _asking_for_report(request: lms_pb2.PostRequest) -> lms_pb2.PostRequest:
     if hasattr(data, "dry_run"):
         data.dry_run = True
     return request
-
-
-def _forget_reads() -> None:
-    if shared := SHARED_READS.get():
-        shared.clear()
 
 
 def _asking_for_effects(request: lms_pb2.PostRequest, consent: Consent | None) -> lms_pb2.PostRequest:

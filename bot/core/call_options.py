@@ -1,7 +1,8 @@
 """What a call to the nodes takes from its client, besides its arguments and the session."""
 
 from abc import ABC, abstractmethod
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from typing import Any, Protocol, Self
 
@@ -38,6 +39,34 @@ class ReadAhead:
     """Those that came with the last post. It may have brought none."""
 
 
+class SharedReads:
+    """The responses to the reads for one message, until a command runs or anything is posted. The reading of
+    a sentence, the checks of arguments and the card often need the same items."""
+
+    def __init__(self) -> None:
+        self._responses: dict[object, Any] = {}
+        self._is_stopped = False
+
+    def get(self, key: object) -> Any:
+        return self._responses.get(key)
+
+    def keep(self, key: object, response: object) -> None:
+        if not self._is_stopped:
+            self._responses[key] = response
+
+    def clear(self) -> None:
+        self._responses.clear()
+
+    def stop(self) -> None:
+        """Makes every further read a call."""
+        self._is_stopped = True
+        self.clear()
+
+
+NOT_SHARED = SharedReads()
+NOT_SHARED.stop()
+
+
 @dataclass(frozen=True, slots=True)
 class CallOptions:
     past_term: int = 0
@@ -49,6 +78,7 @@ class CallOptions:
     """None for writes that need no confirmation."""
     sent_with: tuple[Uploaded, ...] = ()
     read_ahead: ReadAhead | None = None
+    shared_reads: SharedReads = NOT_SHARED
 
 
 class Caller(ABC):
@@ -109,3 +139,13 @@ class Caller(ABC):
         """Has each post also read these items, or for an empty id the first page of `get_all`. Asking the
         same caller for them after the post then needs no call. At most two."""
         return self.with_options(replace(self.options, read_ahead=ReadAhead(wanted)))
+
+
+@contextmanager
+def sharing_reads[C: Caller](caller: C) -> Iterator[C]:
+    """Yields a caller that answers a repeated read from memory, until the block ends."""
+    shared = SharedReads()
+    try:
+        yield caller.with_options(replace(caller.options, shared_reads=shared))
+    finally:
+        shared.stop()

@@ -3,11 +3,6 @@
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
-from typing import Any
-
-SHARED_READS: ContextVar[dict[object, Any] | None] = ContextVar("shared_reads", default=None)
-"""The responses to the reads for one message, until a command runs or anything is posted. The reading of a
-sentence, the checks of arguments and the card often need the same items."""
 
 PROGRESS_LINE: ContextVar[Callable[[str], None] | None] = ContextVar("progress_line", default=None)
 """Shows a line about a slow upload or slow nodes. Each replaces the last, and an empty one removes it."""

@@ -12,6 +12,7 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Any
 
+from bot.core.call_options import sharing_reads
 from bot.core.chat_state import (
     INVITED_REPLY,
     NEXT_MESSAGE,
@@ -25,7 +26,7 @@ from bot.core.chat_state import (
     with_notification,
     with_username,
 )
-from bot.core.context import SHARED_READS, using
+from bot.core.context import using
 from bot.core.declarations.running_chat import Host
 from bot.core.dialogs.dialog_runner import DialogRunner
 from bot.core.dispatch import distress, prompts
@@ -276,7 +277,7 @@ class Engine:
         conversation = ChatConversation(
             self._registry, self._adapter, incoming, state, Host(attempts=self.attempts)
         )
-        with using_locale(state), using(SHARED_READS, {}):
+        with using_locale(state), sharing_reads(conversation) as conversation:
             await DialogRunner(conversation, {}, self._clock()).advance(draft)
         after = conversation.state
         if state.dialog and state.dialog.origin != draft.origin:
@@ -345,7 +346,7 @@ class Engine:
         self._answering[chat] = conversation
         holder = next((each for each in conversation.drafts if each.last_input == input_id(incoming)), None)
         try:
-            with using_locale(before), using(SHARED_READS, {}):
+            with using_locale(before), sharing_reads(conversation) as conversation:
                 if incoming.absence is not None:
                     await ask_again(conversation, incoming.absence, self._clock())
                 elif holder:  # a bot has died between storing this message and its reply

@@ -37,7 +37,6 @@ from bot.content.course_folder.plan_weeks import plan_weeks
 from bot.content.course_folder.plan_weights import plan_weights
 from bot.content.course_folder.progress import SILENT, Progress, changes_done
 from bot.content.course_folder.steps import Plan
-from bot.core.context import SHARED_READS
 from bot.core.dates import Calendar
 from bot.core.i18n import _
 from bot.core.messages import Role
@@ -86,8 +85,7 @@ async def _read_earlier(lms: LmsClient, now: datetime) -> Earlier:
     synced = [origins[each.id] for each in assignments if each.id in origins]
     groups = open_groups(await lms.grade_weights())
     tasks = [(each, await lms.get(Assignment, each.item_id)) for each in synced if is_chosen_task(each)]
-    if shared := SHARED_READS.get():
-        shared.clear()
+    lms.options.shared_reads.clear()
     files = [each.file for each in materials if each.file and not each.withdrawn]
     later = [each.material.file for each in scheduled if each.material]
     for assignment in (each for each in assignments if not each.withdrawn):
@@ -106,8 +104,7 @@ async def _read_course(lms: LmsClient) -> tuple[list[Scheduled], list[Material],
         scheduled = await lms.get_all(Scheduled)
         materials = await lms.get_all(Material)
         origins = await lms.get_all(Origin)
-        if shared := SHARED_READS.get():
-            shared.clear()
+        lms.options.shared_reads.clear()
         if scheduled == await lms.get_all(Scheduled):
             return scheduled, materials, {each.item_id: each for each in origins}
         await asyncio.sleep(READING_PAUSE_SECONDS)

@@ -13,7 +13,6 @@ from bot.core.bad_values import BadValue
 from bot.core.call_options import PressTimes
 from bot.core.chat_state import Batch, Dialog
 from bot.core.command import Command
-from bot.core.context import SHARED_READS
 from bot.core.declarations.arg_kinds import DecidingArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.naming import UnclearName
@@ -134,7 +133,7 @@ class Batches:
         await self._replies.show_card(command, card, Drawn(dialog, card), error)
 
     async def _run(self, command: Command, dialog: Dialog, batch: Batch) -> None:
-        SHARED_READS.set(None)
+        self._chat.options.shared_reads.stop()
         done: list[Reply] = []
         failed: list[tuple[Dialog, Content]] = []
         for index, row in enumerate(batch.checked):

@@ -7,7 +7,6 @@ from bot.core.bad_values import BadFiles, BadValue
 from bot.core.call_options import PressTimes
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
-from bot.core.context import SHARED_READS
 from bot.core.declarations.arg_kinds import DecidingArg, PasswordArg, SecretArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.confirmation import PREPARED
@@ -335,7 +334,7 @@ class DialogRunner(DialogReplies):
         values = steps.values(command, dialog, self._secrets)
         was_signed_in = self._conversation.state.session is not None
         self._drafts.keep(self.with_send_times(dialog))
-        SHARED_READS.set(None)
+        self._conversation.options.shared_reads.stop()
         is_staff = bool(self._conversation.roles & STAFF)
         consent = Consent(
             dialog.effects, keeps_scores=is_staff, refused_request=steps.refused_request(dialog)

@@ -4,9 +4,8 @@ from dataclasses import dataclass, replace
 from hashlib import sha256
 
 from bot.core.bad_values import BadValue
-from bot.core.call_options import PressTimes
+from bot.core.call_options import PressTimes, sharing_reads
 from bot.core.chat_state import using_locale
-from bot.core.context import SHARED_READS, using
 from bot.core.declarations.actions import Action, ActionRefused
 from bot.core.dialogs.cards import Cards
 from bot.core.errors import LmsError
@@ -55,9 +54,11 @@ async def run_action(chat: ChatConversation, call: ActionCall) -> ActionOutcome:
     chat = chat.with_times(PressTimes(chat.incoming.sent_at, call.first_sent))
     with (
         using_locale(chat.state),
-        using(SHARED_READS, None if call.action.writes else {}),
+        sharing_reads(chat) as chat,
         collecting_writes() as writes,
     ):
+        if call.action.writes:
+            chat.options.shared_reads.stop()
         outcome = await _outcome(chat, call)
         undo = note_change(chat, call.action.name, writes)
         reply = call.action.adapt(chat, outcome.reply) if call.action.adapt else outcome.reply

@@ -13,8 +13,8 @@ from functools import partial
 from cachetools import TTLCache
 
 from bot.core.bad_values import BadValue
+from bot.core.call_options import sharing_reads
 from bot.core.command import Command
-from bot.core.context import SHARED_READS, using
 from bot.core.declarations.arg_kinds import SecretArg
 from bot.core.declarations.args import Arg, Choice
 from bot.core.errors import LmsError
@@ -68,8 +68,8 @@ class Completer:
         """The completions of `line`, the most likely first. Raises nothing."""
         call = parser.parse_call(line)
         if call is not None and (call.body or line[-1].isspace()):
-            with using(SHARED_READS, {}):
-                found = await self._arguments(conversation, call)
+            with sharing_reads(conversation) as sharing:
+                found = await self._arguments(sharing, call)
         elif line.startswith("/"):
             found = self._commands(conversation, line)
         else:

@@ -6,8 +6,6 @@ from contextvars import ContextVar, copy_context
 from dataclasses import dataclass
 from typing import Any
 
-from bot.core.context import SHARED_READS
-
 ReadAll = Callable[[], Coroutine[Any, Any, Sequence[object]]]
 
 
@@ -30,9 +28,8 @@ def note_list(items: Sequence[object], read_all: ReadAll | None = None, *, names
 
 
 def _in_this_context(read: ReadAll) -> ReadAll:
-    """Makes `read` get fresh responses, and none that its message has shared."""
+    """Keeps what `read` reads out of the notes on a later reply (bot/client/reads.py)."""
     context = copy_context()
-    context.run(SHARED_READS.set, None)
 
     async def read_later() -> Sequence[object]:
         return await asyncio.create_task(read(), context=context)
