@@ -18,9 +18,9 @@ from zoneinfo import ZoneInfo
 
 from bot.adapters.local import show_in_terminal
 from bot.client import LmsClient, LmsError, NewUser
-from bot.client.long_work import long_work
 from bot.content.course_folder.folder import read_directory
 from bot.content.course_folder.plan import carry_out, plan_for
+from bot.core.call_options import long_work
 from bot.core.context import PROGRESS_LINE, using
 from bot.core.dates import Calendar
 from bot.core.errors import ignoring
@@ -112,7 +112,7 @@ def start(cluster: LocalCluster, *, with_web: bool = False) -> dict[str, Account
 
     def load() -> None:
         print("Loading the demo course …", flush=True)
-        with using(PROGRESS_LINE, show_in_terminal), long_work():
+        with using(PROGRESS_LINE, show_in_terminal):
             asyncio.run(_load_all(cluster, accounts, with_web=with_web))
 
     try:
@@ -222,18 +222,20 @@ async def add_users(cluster: LocalCluster, client: LmsClient, accounts: Mapping[
 async def _load_all(cluster: LocalCluster, accounts: Mapping[str, Account], *, with_web: bool) -> None:
     client = LmsClient(cluster.config.addresses, cluster.config.certificate(CLIENT))
     try:
-        is_new = not has_course(cluster)
-        await load_course(cluster, client, accounts)
-        _offer_accounts(cluster, accounts)  # only now is it certain that this is the demo
-        if with_web and is_new:
-            with suppress(ConfigError, OSError):  # the caller reports it
-                cluster.web.remember(cluster.web.start(None))
-        if cluster.try_to_start_runner() and not (cluster.folder / _TESTS_MARK).exists():
-            lms = await _sign_in(client, first_account(accounts, "instructor"))
-            await programming.add_tests(lms, await programming.add_assignment(lms))
-            await lms.logout()
-            (cluster.folder / _TESTS_MARK).touch()
-        await add_fifth_week(cluster.folder, client, accounts)  # last, so that the ids above do not change
+        with long_work(client) as patient:
+            is_new = not has_course(cluster)
+            await load_course(cluster, patient, accounts)
+            _offer_accounts(cluster, accounts)  # only now is it certain that this is the demo
+            if with_web and is_new:
+                with suppress(ConfigError, OSError):  # the caller reports it
+                    cluster.web.remember(cluster.web.start(None))
+            if cluster.try_to_start_runner() and not (cluster.folder / _TESTS_MARK).exists():
+                lms = await _sign_in(patient, first_account(accounts, "instructor"))
+                await programming.add_tests(lms, await programming.add_assignment(lms))
+                await lms.logout()
+                (cluster.folder / _TESTS_MARK).touch()
+            # Last, so that the ids above do not change.
+            await add_fifth_week(cluster.folder, patient, accounts)
     finally:
         await client.close()
 

@@ -13,7 +13,6 @@ from zoneinfo import ZoneInfo
 
 from bot.adapters.local import show_in_terminal, write_whole
 from bot.client import LmsClient, LmsError, Session
-from bot.client.long_work import long_work
 from bot.config import Config, ConfigError
 from bot.content.course_folder.answers import LIST, Answer, Target, Verb, has_numbers, with_answer
 from bot.content.course_folder.export import exported_files
@@ -26,6 +25,7 @@ from bot.content.course_folder.steps import Plan
 from bot.content.course_folder.summary import about_start, summarize
 from bot.content.files.sent_archives import pieces_of
 from bot.core.bad_values import BadValue
+from bot.core.call_options import long_work
 from bot.core.context import PROGRESS_LINE, using
 from bot.core.dates import Calendar
 from bot.core.files.file_content import content_at
@@ -74,8 +74,9 @@ async def run_sync(config: Config, arguments: argparse.Namespace, password: str)
         folder = _read(root, export=arguments.export)
         cluster_numbers, _is_restored = await client.origin()  # rules out nodes from before a recovery
         # A stopped cluster or a wrong address is not waited for.
-        with long_work() if cluster_numbers else nullcontext(), using(PROGRESS_LINE, show_in_terminal):
-            session = await _sign_in(client, config, arguments.user, password)
+        waiting = long_work(client) if cluster_numbers else nullcontext(client)
+        with using(PROGRESS_LINE, show_in_terminal), waiting as patient:
+            session = await _sign_in(patient, config, arguments.user, password)
         lms = client.as_user(session.token)
         try:
             if session.user.role != "instructor" or session.user.assistant:
@@ -227,11 +228,11 @@ def _if_agreed(plan: Plan, section: Section) -> list[Step]:
 
 
 async def _export(root: Path, lms: LmsClient, calendar: Calendar) -> int:
-    with long_work():
-        for member in await exported_files(lms, calendar):
+    with long_work(lms) as patient:
+        for member in await exported_files(patient, calendar):
             path = root / member.path
             path.parent.mkdir(parents=True, exist_ok=True)
-            await write_whole(path, pieces_of(lms, member))
+            await write_whole(path, pieces_of(patient, member))
     print(f"Wrote the course to {root}.")
     return 0
 

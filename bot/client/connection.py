@@ -32,7 +32,6 @@ from bot.client.contract import KINDS, POST_FIELDS, Post
 from bot.client.course_details import KnownDetails
 from bot.client.derived import Thread
 from bot.client.findings import doubtful_files, notes_among
-from bot.client.long_work import LONG_WORK
 from bot.client.memory_budget import MemoryBudget
 from bot.client.node_versions import NODES_OUTDATED, NodesOutdated, NodeVersions
 from bot.client.private_threads import thread_in
@@ -53,6 +52,7 @@ from bot.core.call_options import Caller, CallOptions, PressTimes
 from bot.core.context import using
 from bot.core.errors import LmsError
 from bot.core.i18n import N_, _
+from bot.core.long_work import LongWork
 from bot.core.messages import Role
 from bot.core.previews.effect_values import Person
 from bot.core.previews.effects import Consent, EffectsChanged, Preview, report
@@ -239,10 +239,10 @@ class _Timing:
     """The times of one call. It is repeated for RETRY_SECONDS after its first failure, and for longer in
     `long_work`."""
 
-    def __init__(self, try_seconds: float, node_count: int) -> None:
+    def __init__(self, try_seconds: float, node_count: int, work: LongWork | None) -> None:
         self.try_seconds = try_seconds
         self._node_count = node_count
-        self._work = LONG_WORK.get()
+        self._work = work
         self._began = time.monotonic()
         self._first_failure: float | None = None
         self._unable_to_write: set[str] = set()
@@ -314,14 +314,16 @@ class Nodes:
         self._order = list(addresses)
         random.shuffle(self._order)
 
-    async def call[T](self, attempt: Attempt[T], try_seconds: float, *, writes: bool = False) -> T:
+    async def call[T](
+        self, attempt: Attempt[T], try_seconds: float, work: LongWork | None, *, writes: bool = False
+    ) -> T:
         """Try one node after another, until the deadline of `_Timing`.
 
         Raises LmsError: a refusal at once; after the last attempt UNKNOWN/OUTCOME_UNKNOWN if a write may have
         been saved, else what a busy node gave as its reason, else UNAVAILABLE/NO_QUORUM. It does not wait
         for an upgrade: NodesOutdated.
         """
-        timing = _Timing(try_seconds, len(self._order))
+        timing = _Timing(try_seconds, len(self._order), work)
         maybe_saved = False
         refusal: LmsError | None = None
         backoff = Backoff(self.random)
@@ -527,7 +529,10 @@ class Calls(Caller):
         def attempt(stub: LmsServiceAsyncStub, seconds: float) -> Awaitable[T]:
             return method(stub)(request, timeout=seconds, metadata=metadata)
 
-        return await self._nodes.call(attempt, try_seconds, writes=writes)
+        return await self._with_failover(attempt, try_seconds, writes=writes)
+
+    async def _with_failover[T](self, attempt: Attempt[T], try_seconds: float, *, writes: bool = False) -> T:
+        return await self._nodes.call(attempt, try_seconds, self.options.long_work, writes=writes)
 
     async def post[T](self, request_id: str, request: Post[T]) -> Receipt[T]:
         """Makes a write. A retry with the same `request_id` has no further effect."""

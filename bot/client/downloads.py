@@ -63,7 +63,7 @@ class DownloadCalls(Calls):
             finally:
                 call.cancel()
 
-        return await self._nodes.call(attempt, CALL_SECONDS)
+        return await self._with_failover(attempt, CALL_SECONDS)
 
     async def streamed_file(self, stored: StoredFile) -> OutgoingFile:
         """A file whose content is read when it is sent."""
@@ -106,7 +106,7 @@ class DownloadCalls(Calls):
         deadline = time.monotonic() + PREPARING_SECONDS
         while True:
             try:
-                file, content = await self._nodes.call(receive, CALL_SECONDS)
+                file, content = await self._with_failover(receive, CALL_SECONDS)
                 break
             except LmsError as error:
                 if error.reason != "PREPARING_COPY" or time.monotonic() > deadline:
@@ -123,7 +123,7 @@ class DownloadCalls(Calls):
         seconds: float = CALL_SECONDS,
         bytes_max: int = ATTACHMENT_BYTES_MAX,
     ) -> tuple[File, bytes]:
-        file, content = await self._nodes.call(partial(self._receive, bytes_max, request), seconds)
+        file, content = await self._with_failover(partial(self._receive, bytes_max, request), seconds)
         if hashlib.sha256(content).hexdigest() != file.sha256:
             raise _corrupted()
         return file, content

@@ -50,7 +50,7 @@ class UploadCalls(DownloadCalls):
             return limit
         with suppress(LmsError, TimeoutError), using(REHEARSING, False):
             async with asyncio.timeout(LIMIT_SECONDS):
-                limit = (await self._nodes.call(self._check, LIMIT_SECONDS)).bytes_max
+                limit = (await self._with_failover(self._check, LIMIT_SECONDS)).bytes_max
             self._nodes.file_limits[role] = limit, time.monotonic() + LIMIT_KEPT_SECONDS
         return limit
 
@@ -101,7 +101,7 @@ class UploadCalls(DownloadCalls):
 
         while True:
             try:
-                return await self._nodes.call(attempt, CALL_SECONDS_MIN)
+                return await self._with_failover(attempt, CALL_SECONDS_MIN)
             except LmsError as error:
                 # An erasure deletes the unfinished uploads of staff.
                 is_spoilt = error.reason == "FILE_INCOMPLETE" or "sha256" in error.violations

@@ -81,7 +81,7 @@ class UserCalls(Calls):
                     raise
 
         try:
-            await self._nodes.call(attempt, WRITE_SECONDS, writes=True)
+            await self._with_failover(attempt, WRITE_SECONDS, writes=True)
         except LmsError as error:
             if error.code == "UNAUTHENTICATED":
                 self._nodes.unended.discard(self._token)

@@ -6,6 +6,9 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from typing import Any, Protocol, Self
 
+from bot.core.errors import LmsError
+from bot.core.i18n import _
+from bot.core.long_work import LongWork
 from bot.core.previews.effects import Consent
 
 
@@ -79,6 +82,7 @@ class CallOptions:
     sent_with: tuple[Uploaded, ...] = ()
     read_ahead: ReadAhead | None = None
     shared_reads: SharedReads = NOT_SHARED
+    long_work: LongWork | None = None
 
 
 class Caller(ABC):
@@ -149,3 +153,19 @@ def sharing_reads[C: Caller](caller: C) -> Iterator[C]:
         yield caller.with_options(replace(caller.options, shared_reads=shared))
     finally:
         shared.stop()
+
+
+@contextmanager
+def long_work[C: Caller](caller: C) -> Iterator[C]:
+    """Yields a caller whose calls wait for slow nodes. An inner block is part of the outer one."""
+    work = caller.options.long_work or LongWork()
+    try:
+        yield caller.with_options(replace(caller.options, long_work=work))
+    except LmsError as error:
+        if error.reason == "NO_QUORUM" and work.has_saved:  # its message says that nothing was saved
+            message = _("The course servers have stopped answering. A part is saved; try again for the rest.")
+            raise LmsError("UNAVAILABLE", "INTERRUPTED", message) from error
+        raise
+    finally:
+        work.progress = ""
+        work.show("")

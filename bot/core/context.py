@@ -1,4 +1,4 @@
-"""The context variables of a message, and how to set one for a block."""
+"""The context variables that connect an adapter to the work for a message, and how to set one."""
 
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager

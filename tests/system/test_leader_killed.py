@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from bot.client import LmsClient, LmsError, NewStaffMessage, RosterRow, ThreadSelection
-from bot.client.long_work import long_work
+from bot.core.call_options import long_work
 from lms_cluster.dev_cluster.cluster import LocalCluster
 from protos import lms_pb2 as lms
 from storage.files import LOG_FILE, STATE_FILE
@@ -97,9 +97,9 @@ async def test_leaders_killed_under_load_lose_nothing_and_repeat_nothing(
 async def test_a_message_to_500_students_arrives_once_each(cluster: LocalCluster, client: LmsClient) -> None:
     """One leader dies before it has a majority for the message, and the next after it has confirmed it."""
     students, text = [f"student{number:03}" for number in range(500)], "Please come to my office."
-    root, grace = [client.as_user(await sign_in(client, username)) for username in ("root", "grace")]
     rows = [RosterRow(username=student, display_name=student, role="student") for student in students]
-    with long_work():
+    with long_work(client) as patient:
+        root, grace = [patient.as_user(await sign_in(patient, username)) for username in ("root", "grace")]
         await root.import_roster("the-roster", rows)
         leader = await asyncio.to_thread(cluster.wait_for_leader)
         followers = [cluster.node(node) for node in cluster.nodes if node != leader]

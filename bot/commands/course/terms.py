@@ -14,12 +14,12 @@ from bot.client import (
     TermEffects,
     new_term,
 )
-from bot.client.long_work import long_work
 from bot.commands.course import router
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Listing, Row, Tone, facts
+from bot.core.call_options import long_work
 from bot.core.dates import Calendar
 from bot.core.declarations.arg_kinds import DateArg
 from bot.core.declarations.args import Arg
@@ -80,8 +80,8 @@ async def preview_term(chat: Chat, values: NewTermArgs) -> Card:
         " – ".join(dict.fromkeys((f"{began:%Y-%m}", f"{chat.calendar.now():%Y-%m}"))),
         weeks,
     )
-    with long_work():  # the nodes read every published file
-        receipt = await chat.lms.previewing.start_term(chat.request_id, request)
+    with long_work(chat.lms) as lms:  # the nodes read every published file
+        receipt = await lms.previewing.start_term(chat.request_id, request)
     reply = card(
         _("Start the term {name}?", name=values["term"]),
         *unless_zero(
@@ -123,8 +123,8 @@ async def preview_term(chat: Chat, values: NewTermArgs) -> Card:
     title=N_("New term"),
 )
 async def start_term(chat: Chat, values: NewTermArgs) -> Reply:
-    with long_work():
-        receipt = await chat.lms.start_term(chat.request_id, values[PREPARED])
+    with long_work(chat.lms) as lms:
+        receipt = await lms.start_term(chat.request_id, values[PREPARED])
     _show_term(chat, 0, "")
     roster = [menu_button("importusers")] if Role.ADMINISTRATOR in chat.roles else []
     return saved_card(

@@ -8,11 +8,11 @@ from datetime import datetime
 from bot import arguments
 from bot.chat import Chat
 from bot.client import AssignmentRules
-from bot.client.long_work import long_work
 from bot.content.tables.grade_columns import NEW, POINTS
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Listing, Row
+from bot.core.call_options import long_work
 from bot.core.declarations.args import PartQuestion
 from bot.core.declarations.confirmation import Card
 from bot.core.i18n import _, ngettext
@@ -76,9 +76,9 @@ async def create(chat: Chat, prepared: str) -> Reply:
     """Each assignment has its own request id, so a retry creates only the missing ones."""
     due, planned = json.loads(prepared)
     tasks = [(title, points, AssignmentRules(on_paper=True, group=group)) for title, points, group in planned]
-    with long_work():
+    with long_work(chat.lms) as lms:
         receipts = [
-            await chat.lms.add_assignment(
+            await lms.add_assignment(
                 f"{chat.request_id}-{number}", title, "", points, datetime.fromisoformat(due), rules
             )
             for number, (title, points, rules) in enumerate(tasks)

@@ -6,7 +6,6 @@ from collections.abc import Sequence
 from bot.arguments.all_assignments import release_all_button
 from bot.chat import Chat
 from bot.client import Assignment, CellState, ImportedGrade, LmsError, Receipt, Selection, StudentList, User
-from bot.client.long_work import long_work
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.staff_tasks import release_assignment_button, to_release
 from bot.commands.gradebook.grade_requests import import_zeros
@@ -16,6 +15,7 @@ from bot.commands.grading.grading import missing_test_runs, release_buttons
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Listing, Row
+from bot.core.call_options import long_work
 from bot.core.declarations.confirmation import Card
 from bot.core.errors import BadArgument, unless_failed
 from bot.core.i18n import N_, _, ngettext, unless_zero
@@ -131,10 +131,10 @@ async def preview_releases(chat: Chat) -> Card:
 async def release(chat: Chat, prepared: str) -> Reply:
     """Each assignment is a write of its own, so one that is refused does not stop the others."""
     receipts, refused = [], []
-    with long_work():
+    with long_work(chat) as patient:
         for id_, digest in (word.split(":") for word in prepared.split()):
             try:
-                receipts.append(await _release_as_shown(chat, id_, int(digest)))
+                receipts.append(await _release_as_shown(patient, id_, int(digest)))
             except BadValue as why:
                 refused.append(Row(phrases.item_label(id_), body=plain(str(why))))
     if not receipts:

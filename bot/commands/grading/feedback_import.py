@@ -10,7 +10,6 @@ from typing import NamedTuple
 from bot.arguments import number_of
 from bot.chat import Chat
 from bot.client import File, GradeImportOutcome, ImportedGrade, LmsError, Receipt
-from bot.client.long_work import long_work
 from bot.commands.gradebook.grade_import import (
     CheckedSheet,
     check_sheet,
@@ -32,6 +31,7 @@ from bot.content.submission_archives.submission_folders import Work
 from bot.content.tables.late_scores import Deduct
 from bot.core.bad_values import BadFiles, BadValue
 from bot.core.blocks import Row
+from bot.core.call_options import long_work
 from bot.core.declarations.arg_kinds import FilesArg
 from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Prepared
 from bot.core.declarations.roles import STAFF
@@ -180,14 +180,14 @@ async def _import(
     if sum(file.packed.size for _name, file in missing.values()) >= ANNOUNCED_BYTES_MIN:
         attaching = _("Attaching {files}. This can take a minute.", files=_files_of_students(feedback))
         await chat.send(card(attaching))
-    with long_work():
+    with long_work(chat.lms) as lms:
         for name, file in missing.values():
             try:
                 content = await archives.read(file)
-                await chat.lms.upload(file.name, _as_file(file).media_type, content)
+                await lms.upload(file.name, _as_file(file).media_type, content)
             except LmsError as error:
                 raise _interrupted(error, name) from error
-        return await chat.lms.import_staged(chat.request_id, staged)
+        return await lms.import_staged(chat.request_id, staged)
 
 
 def _as_file(file: FeedbackFile) -> File:

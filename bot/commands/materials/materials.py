@@ -23,7 +23,6 @@ from bot.client import (
     Scheduled,
     User,
 )
-from bot.client.long_work import long_work
 from bot.commands.assignments.student_view import PREVIEW, preview_button, preview_material
 from bot.commands.materials import router
 from bot.commands.materials.captions import (
@@ -54,6 +53,7 @@ from bot.content.reading.reading import WITH_PICTURES
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Attached, Listing, Row, facts, in_panel
+from bot.core.call_options import long_work
 from bot.core.declarations.arg_kinds import ButtonOption, DecidingArg, FilesArg, InPlaceOption
 from bot.core.declarations.confirmation import Confirmation, Prepared
 from bot.core.declarations.meanings import Meaning, Sort
@@ -449,13 +449,13 @@ async def upload(chat: Chat, values: UploadArgs) -> Reply:
     if values["at"] and values["replaces"]:
         raise BadValue(_("A new version cannot be scheduled. Leave out at= or replaces=."))
     # All files are stored first, so that a refused one publishes none.
-    with long_work() if len(values["file"]) > 1 else nullcontext():
-        files = [file for sent in values["file"] for file in await upload_files(chat, [sent])]
-        uploads = await planned_uploads(chat, files, values)
+    with long_work(chat) if len(values["file"]) > 1 else nullcontext(chat) as patient:
+        files = [file for sent in values["file"] for file in await upload_files(patient, [sent])]
+        uploads = await planned_uploads(patient, files, values)
         unused = unused_lines(files, [each.content for each in uploads])
         if len(uploads) > 1:
-            return await _upload_several(chat.sent_together(files), uploads, values, unused)
-        return await _upload_one(chat, uploads[0], values, unused)
+            return await _upload_several(patient.sent_together(files), uploads, values, unused)
+        return await _upload_one(patient, uploads[0], values, unused)
 
 
 async def _upload_one(chat: Chat, planned: Upload, values: UploadArgs, unused: Sequence[str]) -> Reply:

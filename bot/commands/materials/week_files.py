@@ -8,7 +8,6 @@ from pathlib import PurePosixPath
 from bot.arguments.weeks import week_in
 from bot.chat import Chat
 from bot.client import File, NewMaterial
-from bot.client.long_work import long_work
 from bot.client.weeks import week_id
 from bot.commands.materials.captions import (
     Upload,
@@ -21,6 +20,7 @@ from bot.commands.materials.captions import (
 from bot.commands.materials.materials import guessed_encodings, preview_of, save_all
 from bot.commands.materials.outline import Outline, read_outline, set_week_title
 from bot.core.blocks import Listing
+from bot.core.call_options import long_work
 from bot.core.declarations.confirmation import NoCard
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, FileRef, Reply
@@ -99,12 +99,12 @@ async def add_files(
     """All files are stored first, so that a refused one changes nothing. Those that need a yes are left out,
     and the others do not wait for it."""
     week, sent_files = addition.week, [all_files[position] for position in addition.added]
-    with long_work():
-        files = [file for sent in sent_files for file in await upload_files(chat, [sent])]
+    with long_work(chat) as patient:
+        files = [file for sent in sent_files for file in await upload_files(patient, [sent])]
         if week_title:
-            await set_week_title(chat, week, week_title)
-        planned = await _planned(chat, week, files)
-        together = chat.sent_together(files).approving(addition.approved)
+            await set_week_title(patient, week, week_title)
+        planned = await _planned(patient, week, files)
+        together = patient.sent_together(files).approving(addition.approved)
         found = Preview.sum_of([await preview_of(together, each) for each in planned]).doubtful_files
         held = [each for each in found if each.sha256 not in addition.approved]
         uploads = [each for each in planned if not _is_among(each.content.file, held)]
@@ -112,7 +112,7 @@ async def add_files(
             why = [each.line for each in held]
             return card(_("Not added"), *why, buttons=_answers(chat, addition, files, held))
         receipt, rows = await save_all(together, uploads)
-        guesses = await guessed_encodings(chat, sent_files)
+        guesses = await guessed_encodings(patient, sent_files)
     unused = unused_lines(files, [each.content for each in planned])
     shown = (await read_outline(chat)).week(week)
     headline = ngettext(

@@ -11,11 +11,11 @@ from bot import arguments
 from bot.arguments.people import USER, named_users, require_user, unknown_users, user_label
 from bot.chat import Chat
 from bot.client import LinkCode, LmsError, NewLinkCodes, Receipt, User
-from bot.client.long_work import long_work
 from bot.commands.people import router
 from bot.commands.people.link_slips import Slip, slips_file
 from bot.content.tables import csv_files
 from bot.core.bad_values import BadValue
+from bot.core.call_options import long_work
 from bot.core.declarations.arg_kinds import PeopleArg
 from bot.core.declarations.confirmation import PREPARED, Confirmation, Prepared
 from bot.core.declarations.naming import People
@@ -142,10 +142,10 @@ async def _unused_links(chat: Chat) -> Reply:
 
 async def _replace_links(chat: Chat, usernames: Sequence[str]) -> Receipt[tuple[LinkCode, ...]]:
     links: list[LinkCode] = []
-    with long_work():
+    with long_work(chat.lms) as lms:
         for first in range(0, len(usernames), LINK_CODES_MAX):
             request_id, part = f"{chat.request_id}-{first}", usernames[first : first + LINK_CODES_MAX]
-            receipt = await chat.lms.post(request_id, NewLinkCodes(usernames=part))
+            receipt = await lms.post(request_id, NewLinkCodes(usernames=part))
             links += receipt.item
     return replace(receipt, item=tuple(links))
 

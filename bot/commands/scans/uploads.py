@@ -10,13 +10,12 @@ from cachetools import TTLCache
 
 from bot.arguments import item_id
 from bot.chat import Chat
-from bot.client import Assignment, LmsError
-from bot.client.long_work import long_work
+from bot.client import Assignment, LmsClient, LmsError
 from bot.commands.scans import router
 from bot.commands.scans.paper_files import in_worker
 from bot.commands.scans.reading import read_stack
 from bot.core.bad_values import BadValue
-from bot.core.call_options import PressTimes
+from bot.core.call_options import PressTimes, long_work
 from bot.core.context import PROGRESS_LINE, using
 from bot.core.declarations.actions import Nothing
 from bot.core.declarations.roles import STAFF
@@ -42,6 +41,9 @@ class StackReading:
     is_done: bool = False
 
 
+type _Read = Callable[[LmsClient], Awaitable[None]]
+
+
 class _Readings:
     """One file is read at a time, in the order of their arrival."""
 
@@ -64,7 +66,7 @@ class _Readings:
         }
         return [each for each in latest.values() if each.failure or not each.is_done]
 
-    def start(self, key: tuple[str, str], reading: StackReading, read: Callable[[], Awaitable[None]]) -> None:
+    def start(self, key: tuple[str, str], reading: StackReading, lms: LmsClient, read: _Read) -> None:
         """Raises BadValue."""
         if key in self._known:
             return
@@ -72,22 +74,20 @@ class _Readings:
             raise BadValue(_("Too many requests at once. Please try again in a moment."))
         self._known[key] = reading
         with using(PROGRESS_LINE, None):
-            self._tasks.append(task := asyncio.create_task(_run(self._tasks[-1:], reading, read)))
+            self._tasks.append(task := asyncio.create_task(_run(self._tasks[-1:], reading, lms, read)))
         task.add_done_callback(self._tasks.remove)
 
 
 READINGS = _Readings()
 
 
-async def _run(
-    before: list[asyncio.Task[None]], reading: StackReading, read: Callable[[], Awaitable[None]]
-) -> None:
+async def _run(before: list[asyncio.Task[None]], reading: StackReading, lms: LmsClient, read: _Read) -> None:
     stopped = _("{name} was not read to its end. Upload it again to continue.", name=reading.name)
     try:
         if before:
             await asyncio.wait(before)
-        with long_work():
-            await read()
+        with long_work(lms) as patient:
+            await read(patient)
     except ExtractionError as error:
         reading.failure = _unreadable(reading.name, error)
     except BadValue as error:
@@ -136,8 +136,11 @@ async def add_stack(chat: Chat, request: StackUpload) -> Nothing:
         raise BadValue(_("An exam can have 1 to {max} pages, not {count}.", max=EXAM_PAGES_MAX, count=pages))
     assignment = await chat.lms.get(Assignment, request.assignment)
     lms = chat.lms.with_times(PressTimes())  # the writes of the reading are no repetitions
-    read = partial(read_stack, lms, assignment.id, name, content, pages, blank)
-    READINGS.start((chat.token, request.upload), StackReading(assignment.id, name), read)
+
+    async def read(lms: LmsClient) -> None:
+        await read_stack(lms, assignment.id, name, content, pages, blank)
+
+    READINGS.start((chat.token, request.upload), StackReading(assignment.id, name), lms, read)
     return Nothing()
 
 

@@ -16,12 +16,12 @@ from bot.arguments.sections import (
 )
 from bot.chat import Chat
 from bot.client import NewSections, Section, User
-from bot.client.long_work import long_work
 from bot.commands.routing import menu_button
 from bot.commands.sections import router
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Cell, Column, Listing, Narrow, Row, Tone, facts
+from bot.core.call_options import long_work
 from bot.core.command import Present
 from bot.core.declarations.arg_kinds import ItemArg
 from bot.core.declarations.args import Arg
@@ -205,15 +205,15 @@ async def _change(chat: Chat, values: SectionsArgs) -> Reply:
     for username, change in changes.items():
         kept = set() if change == "move" else {*users[username].sections} - {name}
         wanted[username] = sorted(kept if change == "remove" else {*kept, name})
-    with long_work():
+    with long_work(chat.lms) as lms:
         with several_writes(chat.options.consent):
             for username, new in wanted.items():
                 await previewed(
-                    chat.lms.previewing.post(chat.request_id, NewSections(usernames=[username], sections=new))
+                    lms.previewing.post(chat.request_id, NewSections(usernames=[username], sections=new))
                 )
         details = []
         for place, (username, new) in enumerate(wanted.items()):
-            receipt = await chat.lms.post(
+            receipt = await lms.post(
                 f"{chat.request_id}-{place}", NewSections(usernames=[username], sections=new)
             )
             details.append((users[username].name, listed(new) or _("no section")))

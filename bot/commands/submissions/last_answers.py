@@ -6,9 +6,9 @@ from datetime import timedelta
 from bot import arguments
 from bot.chat import Chat
 from bot.client import Assignment, LmsError, NewSentTimeAcceptance, Submission
-from bot.client.long_work import long_work
 from bot.commands.assignments import sent_earlier
 from bot.core import phrases
+from bot.core.call_options import long_work
 from bot.core.declarations.roles import MAY_EXTEND
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Reply
@@ -56,11 +56,11 @@ async def accept_all(chat: Chat, assignment_id: str, last_id: str) -> Reply:
     last = arguments.number_of(last_id)
     found = [each for each in await _find(chat, assignment_id) if arguments.number_of(each.id) <= last]
     receipts, refusals = [], []
-    with long_work():
+    with long_work(chat.lms) as lms:
         for at in range(0, len(found), WRITES_AT_ONCE):
             some = found[at : at + WRITES_AT_ONCE]
             writes = (
-                chat.lms.post(f"{chat.request_id}-{each.id}", NewSentTimeAcceptance(submission_id=each.id))
+                lms.post(f"{chat.request_id}-{each.id}", NewSentTimeAcceptance(submission_id=each.id))
                 for each in some
             )
             for outcome in await asyncio.gather(*writes, return_exceptions=True):

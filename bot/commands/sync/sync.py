@@ -13,7 +13,6 @@ from typing import NotRequired
 from bot import arguments
 from bot.chat import Chat
 from bot.client import LmsError
-from bot.client.long_work import long_work
 from bot.commands.materials.materials import UPLOADS_MAX
 from bot.commands.materials.week_files import Addition, add_files, prepare_files
 from bot.commands.routing import menu_button
@@ -41,6 +40,7 @@ from bot.content.course_folder.student_view import student_view
 from bot.content.course_folder.tree import is_tick, with_ticks
 from bot.content.files.sent_archives import divided, packed
 from bot.core.bad_values import BadFiles
+from bot.core.call_options import long_work
 from bot.core.declarations.arg_kinds import OptionalFiles, TextArg
 from bot.core.declarations.confirmation import (
     AMENDMENTS,
@@ -172,8 +172,8 @@ class _CourseFiles(OptionalFiles):
 async def sync(chat: Chat, values: SyncArgs) -> Reply:
     """The prepared input tells whether the changes were confirmed, or the withdrawals."""
     if values["export"]:
-        with long_work():
-            return await _export(chat)
+        with long_work(chat) as patient:
+            return await _export(patient)
     if _are_loose(values["file"]):
         return await add_files(chat, Addition.read(values[PREPARED]), values["file"])
     plan = await _plan(chat, await _folder(chat, values), values, _progress(chat))

@@ -21,7 +21,6 @@ from bot.client import (
     Origin,
     Scheduled,
 )
-from bot.client.long_work import long_work
 from bot.content.course_folder.answers import Answer, Verb
 from bot.content.course_folder.chosen_tasks import is_chosen_task
 from bot.content.course_folder.contents import Earlier, read_contents
@@ -36,7 +35,8 @@ from bot.content.course_folder.plan_tests import plan_tests
 from bot.content.course_folder.plan_weeks import plan_weeks
 from bot.content.course_folder.plan_weights import plan_weights
 from bot.content.course_folder.progress import SILENT, Progress, changes_done
-from bot.content.course_folder.steps import Plan
+from bot.content.course_folder.steps import Plan, rehearse_step
+from bot.core.call_options import long_work
 from bot.core.dates import Calendar
 from bot.core.i18n import _
 from bot.core.messages import Role
@@ -58,13 +58,13 @@ async def plan_for(
     """Changes nothing. `asks`: somebody sees the questions before the plan is carried out. Raises BadFiles
     and LmsError."""
     lms = lms.in_current_term()
-    with long_work():
-        earlier = await _read_earlier(lms, calendar.now())
+    with long_work(lms) as patient:
+        earlier = await _read_earlier(patient, calendar.now())
         contents = await progress.checking(
             folder, partial(read_contents, folder, calendar, earlier, answers, asks=asks)
         )
-        scheduled, materials, origins = await _read_course(lms)
-        plan = Plan(lms, calendar, origins, answers, contents, asks=asks)
+        scheduled, materials, origins = await _read_course(patient)
+        plan = Plan(patient, calendar, origins, answers, contents, asks=asks)
         await plan_materials(plan, materials, scheduled)
         await plan_announcements(plan, scheduled)
         plan.likely_groups = await likely_groups(plan)
@@ -73,6 +73,7 @@ async def plan_for(
         await plan_weeks(plan, materials, scheduled)
         await plan_weights(plan, ids)
         await plan_settings(plan)
+    plan.lms = lms  # `carry_out` is other work, with a deadline of its own
     contents.embedder.list_unused()
     return plan
 
@@ -116,18 +117,19 @@ async def carry_out(
 ) -> list[str]:
     """Stores the answers, and runs these steps of the plan. Returns why steps were refused; the others are
     done. `as_shown` refuses a step with effects that the plan lacks. Raises LmsError without the nodes."""
-    with long_work() as work:
-        await plan.lms.unconfirmed().record_sync(plan.new_origins, plan.records())
+    with long_work(plan.lms) as lms:
+        await lms.unconfirmed().record_sync(plan.new_origins, plan.records())
         if steps and plan.screening.approved:
-            await plan.lms.approve_files(plan.screening.approved)
+            await lms.approve_files(plan.screening.approved)
         refusals = []
         for place, step in enumerate(sorted(steps, key=lambda each: each.runs_last)):
-            work.progress = changes_done(place, len(steps))
-            if not as_shown and (why := await _unagreed_solution(plan, step)):
+            if work := lms.options.long_work:
+                work.progress = changes_done(place, len(steps))
+            if not as_shown and (why := await _unagreed_solution(plan, lms, step)):
                 refusals.append(f"{step.name}: {why}")
                 continue
             try:
-                agreed = plan.lms.with_consent(_consent(plan, step, as_shown=as_shown))
+                agreed = lms.with_consent(_consent(plan, step, as_shown=as_shown))
                 await step.run(
                     agreed, hashlib.sha256(f"{request_id} {place} {step.key}".encode()).hexdigest()
                 )
@@ -154,11 +156,11 @@ def _why_refused(preview: Preview) -> str:
     return _("{why} To publish it anyway, sync again and answer “publish” with its path.", why=why)
 
 
-async def _unagreed_solution(plan: Plan, step: Step) -> str:
+async def _unagreed_solution(plan: Plan, lms: LmsClient, step: Step) -> str:
     """Nobody reads a script's list, so an early solution is an open question until it has an answer."""
     if not step.runs_last or plan.is_told_to_publish(step):
         return ""
-    preview = Preview.sum_of(await plan.rehearse(step))
+    preview = Preview.sum_of(await rehearse_step(step, lms))
     if not preview.secrets:
         return ""
     answer = shlex.quote(f"{Verb.PUBLISH} {step.key}")

@@ -12,7 +12,7 @@ from typing import Any
 from bot.client import LmsClient, NewPublication, Publication, PublicationState
 from bot.content.course_folder.lines import Line, Run, Section, Step
 from bot.content.course_folder.origins import PUBLISHED, REMOVED, Entry, Item, encoded, remembered
-from bot.content.course_folder.steps import Plan, StepPreview
+from bot.content.course_folder.steps import Plan, StepPreview, rehearse_step
 from bot.core.i18n import _
 from bot.core.previews.effects import Preview, collecting_previews, report
 from bot.core.previews.rehearsal import REHEARSING
@@ -97,7 +97,7 @@ async def add_with_state(
         ]
         if change.restores:
             return warnings
-        for each in await plan.rehearse(step):
+        for each in await rehearse_step(step, plan.lms):
             report(each)
         return [*warnings, *((await preview(request_id) if preview else None) or ())]
 

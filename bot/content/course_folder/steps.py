@@ -46,6 +46,11 @@ def posting(request: Post[Any]) -> Run:
     return lambda lms, request_id: lms.post(request_id, request)
 
 
+async def rehearse_step(step: Step, lms: LmsClient) -> list[Preview]:
+    """Previews the first write of the step."""
+    return await rehearse(lambda: step.run(lms.with_consent(Consent()), secrets.token_hex(16)))
+
+
 @dataclass(slots=True)
 class Plan:
     lms: LmsClient
@@ -103,7 +108,7 @@ class Plan:
             self.remarks.append(replace(step, section=Section.REFUSED, details=[self.refusal(error)]))
             return False
         if not any(each.digests for each in previews):
-            previews = await self.rehearse(step) or previews
+            previews = await rehearse_step(step, self.lms) or previews
         found = Preview.sum_of(previews)
         if found.secrets and self.asks and not self.is_told_to_publish(step):
             why = _(
@@ -125,10 +130,6 @@ class Plan:
             # Only an answer about a file is a yes to its findings.
             report(replace(found, effects=tuple(effects), doubtful_files=()))
         return True
-
-    async def rehearse(self, step: Step) -> list[Preview]:
-        """Previews the first write of the step."""
-        return await rehearse(lambda: step.run(self.lms.with_consent(Consent()), secrets.token_hex(16)))
 
     def is_told_to_publish(self, step: Step) -> bool:
         return any(each.verb == Verb.PUBLISH and each.key == step.key for each in self.answers)

@@ -7,7 +7,8 @@ from contextlib import AsyncExitStack
 import grpc
 import pytest
 
-from bot.client import LmsClient, LmsError, Material, NewAnnouncement, connection, events, long_work
+from bot.client import LmsClient, LmsError, Material, NewAnnouncement, connection, events
+from bot.core import call_options, long_work
 from bot.core.context import PROGRESS_LINE, using
 from protos import lms_pb2
 from tests.bot.client.scripted_cluster import ID, client, impatient, nodes, refusal_of_a_write, requests
@@ -364,8 +365,8 @@ async def test_long_work_repeats_a_write_with_more_time_and_says_that_it_waits(
     for node in nodes:
         node.script = [needs_more_time]
     lines: list[str] = []
-    with using(PROGRESS_LINE, lines.append), long_work.long_work():
-        assert (await client.as_user("token").post(ID, NewAnnouncement(text="Hello."))).index == 7
+    with using(PROGRESS_LINE, lines.append), call_options.long_work(client) as patient:
+        assert (await patient.as_user("token").post(ID, NewAnnouncement(text="Hello."))).index == 7
         assert lines == ["The course servers are slow. Still trying…", ""]
     assert all(request == requests(nodes)[0] for request in requests(nodes))
 
@@ -381,17 +382,17 @@ async def test_long_work_ends_at_its_deadline_and_admits_what_is_saved(
     monkeypatch.setattr(long_work, "CALL_SECONDS", 3600.0)
     monkeypatch.setattr(long_work, deadline, 0.0)
 
-    async def write_twice() -> None:
+    async def write_twice(client: LmsClient) -> None:
         await client.as_user("token").post(ID, NewAnnouncement(text="Hello."))
         monkeypatch.setattr(connection, "RETRY_SECONDS", 1e-6)
         for node in nodes:
             node.script = [no_quorum]
         await client.as_user("token").post("request-2", NewAnnouncement(text="Hello again."))
 
-    with pytest.raises(LmsError, match="A part is saved"), long_work.long_work():
-        await write_twice()
-    with pytest.raises(LmsError, match="nothing was saved"), long_work.long_work():
-        await write_twice()
+    with pytest.raises(LmsError, match="A part is saved"), call_options.long_work(client) as patient:
+        await write_twice(patient)
+    with pytest.raises(LmsError, match="nothing was saved"), call_options.long_work(client) as patient:
+        await write_twice(patient)
 
 
 async def test_long_work_does_not_wait_for_full_disks(
@@ -399,5 +400,5 @@ async def test_long_work_does_not_wait_for_full_disks(
 ) -> None:
     for node in nodes:
         node.script = [refused(grpc.StatusCode.UNAVAILABLE, "DISK_ALMOST_FULL", "Full."), well]
-    with long_work.long_work():
-        assert (await refusal_of_a_write(client)).reason == "DISK_ALMOST_FULL"
+    with call_options.long_work(client) as patient:
+        assert (await refusal_of_a_write(patient)).reason == "DISK_ALMOST_FULL"

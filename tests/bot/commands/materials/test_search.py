@@ -3,8 +3,8 @@
 import pytest
 
 from bot.client import ListSlice, NewMaterial, NewReply, NewThread, SearchHit, ThreadAudience
-from bot.client.long_work import long_work
 from bot.core.bad_values import BadValue
+from bot.core.call_options import long_work
 from bot.core.messages import Reply
 from bot.replies.spots import AT
 from tests.bot.commands.chatting import Chat, labels
@@ -26,8 +26,8 @@ async def opened(chat: Chat, hits: Reply, row: int) -> Reply:
 
 async def test_stored_sheets_are_indexed_and_a_hit_opens_with_its_page(classroom, chat) -> None:
     course, ada = Course(classroom.client), await chat("ada")
-    with long_work():
-        await course.publish("birds.pdf", SLIDES, "Birds")
+    with long_work(classroom.client) as patient:
+        await Course(patient).publish("birds.pdf", SLIDES, "Birds")
     await course.assign(files={"broken.pdf": b"%PDF", "a.md": "Wade. <!-- heron -->", "sheet.pdf": SLIDES})
     classroom.start_indexing_sheets()
 

@@ -18,9 +18,9 @@ from bot.client import (
     NewMaterial,
     Scheduled,
     connection,
-    long_work,
 )
 from bot.config import Config, ConfigError
+from bot.core import long_work
 from bot.core.context import PROGRESS_LINE, using
 from bot.core.previews.score_changes import collecting_scores
 from lms_cluster.api.writes import Writes

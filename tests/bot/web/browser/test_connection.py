@@ -5,7 +5,7 @@ import asyncio
 import pytest
 from playwright.async_api import Route, expect
 
-from bot.client import long_work
+from bot.core import long_work
 from bot.core.messages import Button, Reply, StreamedReply
 from bot.core.richtext import plain
 from lms_cluster.api.writes import Writes

@@ -4,7 +4,7 @@ import pytest
 from playwright.async_api import expect
 
 from bot.client import ListSlice, NewAnnouncement, NewReply, NewThread, SearchHit, ThreadAudience
-from bot.client.long_work import long_work
+from bot.core.call_options import long_work
 from tests.bot.web.browser.tabs import PHONE
 from tests.bot.web.documents import Course
 from tests.lms_cluster.course_files import pdf
@@ -22,8 +22,8 @@ def slides(count: int, with_heron: int) -> bytes:
 async def test_a_hit_shows_its_passage_and_opens_at_its_page_or_post(site) -> None:
     course = Course(site.client)
     await course.assign(files={"data.txt": "1 2 3", "sheet.pdf": slides(5, 4)})
-    with long_work():
-        await course.publish("birds.pdf", slides(40, 30), "Birds")
+    with long_work(site.client) as patient:
+        await Course(patient).publish("birds.pdf", slides(40, 30), "Birds")
     ponds = "".join(f"## Pond {number}\n\nIt has ducks.\n\n" for number in range(30))
     await course.publish("notes.md", f"{ponds}## Food\n\nA **grey** heron eats fish.", "Notes")
     grace = await course.of("grace")

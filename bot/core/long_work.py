@@ -2,12 +2,8 @@
 because its user can simply repeat it."""
 
 import time
-from collections.abc import Iterator
-from contextlib import contextmanager
-from contextvars import ContextVar
 
-from bot.core.context import PROGRESS_LINE, using
-from bot.core.errors import LmsError
+from bot.core.context import PROGRESS_LINE
 from bot.core.i18n import _
 
 CALL_SECONDS = 180.0
@@ -42,23 +38,3 @@ class LongWork:
         if line != self._line and (show_line := PROGRESS_LINE.get()):
             show_line(line)
         self._line = line
-
-
-LONG_WORK: ContextVar[LongWork | None] = ContextVar("long_work", default=None)
-
-
-@contextmanager
-def long_work() -> Iterator[LongWork]:
-    """The client's calls in this block wait for slow nodes. An inner block is part of the outer one."""
-    work = LONG_WORK.get() or LongWork()
-    try:
-        with using(LONG_WORK, work):
-            yield work
-    except LmsError as error:
-        if error.reason == "NO_QUORUM" and work.has_saved:  # its message says that nothing was saved
-            message = _("The course servers have stopped answering. A part is saved; try again for the rest.")
-            raise LmsError("UNAVAILABLE", "INTERRUPTED", message) from error
-        raise
-    finally:
-        work.progress = ""
-        work.show("")
