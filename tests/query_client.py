@@ -4,9 +4,10 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from bot.client import File, LmsClient, Receipt
-from bot.client.connection import item_of, post_request, receipt
+from bot.client.reading import item_of
 from bot.client.types import to_file
 from bot.client.values.questions import Query
+from bot.client.writing import post_request, receipt
 from bot.core.previews.effects import collecting_previews
 from protos import lms_pb2 as lms
 from tests import thread_writes

@@ -1,4 +1,4 @@
-"""The client of the classroom. Most calls are `post`, `get` and their relatives in connection.py.
+"""The client of the classroom. Most calls are `post` (writing.py), `get` (reading.py) and their relatives.
 
 Their types are generated from protos/lms/ into `values`:
 
@@ -40,7 +40,6 @@ from bot.client.autograders import AutograderCalls
 from bot.client.calendars import CalendarCalls
 from bot.client.chats import ChatCalls, FoundChat
 from bot.client.cluster import ClusterCalls, NodeStatus, SavedBackup, TutorWriter
-from bot.client.connection import PAGE_SIZE
 from bot.client.course_total import CourseTotalCalls, weights_change
 from bot.client.coursework import ChangedAssignment, CourseworkCalls, assignment_change
 from bot.client.derived import *
@@ -58,6 +57,7 @@ from bot.client.provider import ProviderCalls
 from bot.client.push import BrowserSubscription, PushCalls, PushState
 from bot.client.questions import QuestionCalls, Spelling
 from bot.client.quizzes import QuizCalls, drawn_points, quiz_change
+from bot.client.reading import PAGE_SIZE
 from bot.client.syllabus import ChangedRules, SyllabusCalls
 from bot.client.sync_records import SyncRecordCalls
 from bot.client.teams import TeamCalls, team_change

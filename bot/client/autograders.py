@@ -1,10 +1,10 @@
 """The tests of assignments, and their runs."""
 
-from bot.client.connection import Calls, post_request, receipt
 from bot.client.types import Receipt
 from bot.client.values import (
     TestRun,
 )
+from bot.client.writing import Calls, post_request, receipt
 from bot.core.errors import ignoring
 from protos import lms_pb2
 

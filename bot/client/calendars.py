@@ -2,8 +2,9 @@
 
 from dataclasses import dataclass
 
-from bot.client.connection import READ_SECONDS, Calls, item_of
 from bot.client.derived import Assignment
+from bot.client.reading import READ_SECONDS, item_of
+from bot.client.writing import Calls
 from protos import lms_pb2
 
 

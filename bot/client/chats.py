@@ -5,9 +5,11 @@ from dataclasses import dataclass
 
 import grpc
 
-from bot.client.connection import Calls, Unreachable, exhausted, lms_error
 from bot.client.derived import User
+from bot.client.errors import exhausted, lms_error
+from bot.client.failover import Unreachable
 from bot.client.types import from_message
+from bot.client.writing import Calls
 from protos import lms_pb2
 from protos.rules.chat_settings import Settings
 from protos.rules.settings_messages import known_zone, settings_of

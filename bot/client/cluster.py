@@ -9,17 +9,11 @@ from typing import TYPE_CHECKING
 
 import grpc
 
-from bot.client.connection import (
-    NO_QUORUM,
-    OUTCOME_UNKNOWN,
-    Calls,
-    Unreachable,
-    exhausted,
-    leader_of,
-    lms_error,
-)
+from bot.client.errors import NO_QUORUM, OUTCOME_UNKNOWN, exhausted, leader_of, lms_error
+from bot.client.failover import Unreachable
 from bot.client.node_versions import RULES_VERSION_MIN
 from bot.client.types import from_message, text_from
+from bot.client.writing import Calls
 from bot.core.i18n import LazyText, _
 from protos import lms_pb2
 from protos.problems import Survey, backup_age_hours, sentences, survey

@@ -3,10 +3,10 @@
 import base64
 from collections.abc import Sequence
 
-from bot.client.connection import Calls
 from bot.client.derived import Progress
 from bot.client.types import Receipt, to_message, to_text
 from bot.client.values import GradeGroup, GradeWeights, LetterScale, TotalRule
+from bot.client.writing import Calls
 from protos import lms_pb2
 
 

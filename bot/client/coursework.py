@@ -5,8 +5,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 
-from bot.client.connection import item_of, post_request, receipt
 from bot.client.derived import Assignment, AssignmentContent, Progress
+from bot.client.reading import item_of
 from bot.client.types import (
     Receipt,
     file_from,
@@ -28,6 +28,7 @@ from bot.client.values import (
     TestRun,
     TotalQuestion,
 )
+from bot.client.writing import post_request, receipt
 from bot.core.previews.effects import Preview
 from protos import lms_pb2
 

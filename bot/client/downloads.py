@@ -7,9 +7,9 @@ from collections.abc import AsyncGenerator, Sequence
 from functools import partial
 from typing import TYPE_CHECKING
 
-from bot.client.connection import Calls
 from bot.client.types import file_from
 from bot.client.values import File
+from bot.client.writing import Calls
 from bot.core.errors import LmsError
 from bot.core.i18n import _
 from bot.core.messages import ATTACHMENT_BYTES_MAX, OutgoingFile, StoredFile, Stream, file_too_large

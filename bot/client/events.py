@@ -10,17 +10,10 @@ from typing import NamedTuple
 
 import grpc
 
-from bot.client.connection import (
-    PAGE_SIZE,
-    READ_SECONDS,
-    Backoff,
-    Calls,
-    Unreachable,
-    is_transient,
-    item_class,
-    item_of,
-    lms_error,
-)
+from bot.client.errors import is_transient, lms_error
+from bot.client.failover import Backoff, Unreachable
+from bot.client.reading import PAGE_SIZE, READ_SECONDS, item_class, item_of
+from bot.client.writing import Calls
 from protos import lms_pb2
 
 CURSOR_SECONDS = 10.0

@@ -3,10 +3,10 @@
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
-from bot.client.connection import Calls, post_request, receipt
 from bot.client.derived import Grade, GradeChange, RubricScore, Statistics
 from bot.client.types import ImportCounts, Receipt, from_message, to_file, to_message
 from bot.client.values import Comment, File
+from bot.client.writing import Calls, post_request, receipt
 from bot.core.previews.effects import Preview
 from protos import lms_pb2
 

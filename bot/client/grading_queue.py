@@ -4,11 +4,12 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from bot.client.connection import Calls, item_of, post_request, receipt
 from bot.client.derived import Grade, RubricScore
 from bot.client.grading import to_scores
+from bot.client.reading import item_of
 from bot.client.types import Receipt, from_message, to_message
 from bot.client.values import Comment, GraderPosition, MarkPlace, Piece
+from bot.client.writing import Calls, post_request, receipt
 from protos import lms_pb2
 
 

@@ -3,9 +3,11 @@
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 
-from bot.client.connection import READ_SECONDS, WRITE_SECONDS, Calls, post_request, receipt, unexpected_answer
+from bot.client.errors import unexpected_answer
+from bot.client.reading import READ_SECONDS
 from bot.client.types import Receipt, from_message
 from bot.client.values import JoinStatus
+from bot.client.writing import WRITE_SECONDS, Calls, post_request, receipt
 from protos import lms_pb2
 from protos.limits import JOIN_CHECKS_MAX
 

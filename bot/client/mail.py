@@ -3,9 +3,9 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from bot.client.connection import WRITE_SECONDS, Calls, post_request
 from bot.client.derived import User
 from bot.client.types import from_message
+from bot.client.writing import WRITE_SECONDS, Calls, post_request
 from protos import lms_pb2
 
 

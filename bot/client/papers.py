@@ -2,8 +2,8 @@
 
 from collections.abc import Sequence
 
-from bot.client.connection import Calls, post_request
 from bot.client.values import Paper, Stack
+from bot.client.writing import Calls, post_request
 from protos import lms_pb2
 from protos.lms_pb2 import NewPaper
 

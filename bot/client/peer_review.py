@@ -2,8 +2,8 @@
 
 from collections.abc import Sequence
 
-from bot.client.connection import Calls, post_request, receipt
 from bot.client.types import Receipt
+from bot.client.writing import Calls, post_request, receipt
 from bot.core.previews.effects import Preview
 from protos import lms_pb2
 

@@ -6,10 +6,11 @@ from collections.abc import Sequence
 from typing import Any
 
 from bot.client.classmates import ANYBODY, note_classmates
-from bot.client.connection import READ_SECONDS, post_request, receipt
 from bot.client.coursework import CourseworkCalls
+from bot.client.reading import READ_SECONDS
 from bot.client.types import Receipt, from_message
 from bot.client.values import Erasure
+from bot.client.writing import post_request, receipt
 from protos import lms_pb2
 from protos.limits import ACCOUNT_PROOFS_MAX, CHAT_KEY_BYTES
 

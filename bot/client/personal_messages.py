@@ -7,9 +7,12 @@ from datetime import datetime
 
 import grpc
 
-from bot.client.connection import Calls, Unreachable, exhausted, item_of, post_request, receipt
 from bot.client.derived import Extension, Thread
+from bot.client.errors import exhausted
+from bot.client.failover import Unreachable
+from bot.client.reading import item_of
 from bot.client.types import Receipt, to_timestamp
+from bot.client.writing import Calls, post_request, receipt
 from bot.core.errors import LmsError
 from protos import lms_pb2
 

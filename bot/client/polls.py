@@ -2,8 +2,9 @@
 
 from collections.abc import Sequence
 
-from bot.client.connection import Calls, item_of
+from bot.client.reading import item_of
 from bot.client.values import Lecture, LivePoll
+from bot.client.writing import Calls
 from protos import lms_pb2
 
 

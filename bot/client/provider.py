@@ -3,11 +3,11 @@
 import secrets
 from dataclasses import dataclass
 
-from bot.client.connection import Calls, post_request
 from bot.client.derived import User
 from bot.client.invitations import status_with_token
 from bot.client.types import from_message
 from bot.client.values import JoinStatus
+from bot.client.writing import Calls, post_request
 from protos import lms_pb2
 
 PROVIDER_SECONDS = 20.0

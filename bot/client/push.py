@@ -3,7 +3,8 @@
 from base64 import urlsafe_b64decode, urlsafe_b64encode
 from dataclasses import dataclass
 
-from bot.client.connection import READ_SECONDS, Calls, post_request
+from bot.client.reading import READ_SECONDS
+from bot.client.writing import Calls, post_request
 from protos import lms_pb2
 
 

@@ -3,8 +3,8 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from bot.client.connection import READ_SECONDS, Calls, item_of, window_of
 from bot.client.derived import Thread
+from bot.client.reading import READ_SECONDS, item_of, window_of
 from bot.client.types import ListSlice, Receipt, Window, from_message
 from bot.client.values import (
     CorrectedWord,
@@ -12,6 +12,7 @@ from bot.client.values import (
     Gap,
     Study,
 )
+from bot.client.writing import Calls
 from protos import lms_pb2
 from protos.tutor_index import abridged
 

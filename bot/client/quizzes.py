@@ -3,11 +3,11 @@
 from collections.abc import Sequence
 from datetime import datetime
 
-from bot.client.connection import Calls
 from bot.client.coursework import encoded_change, new_assignment
 from bot.client.derived import Assignment, AssignmentContent, Quiz, QuizQuestion
 from bot.client.types import Receipt, to_message, to_text
 from bot.client.values import AssignmentRules, QuestionGroup, QuizSettings
+from bot.client.writing import Calls
 from protos import lms_pb2
 
 

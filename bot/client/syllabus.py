@@ -2,9 +2,10 @@
 
 from dataclasses import dataclass
 
-from bot.client.connection import Calls, item_of, post_request, receipt
+from bot.client.reading import item_of
 from bot.client.types import Receipt, from_message, message_with
 from bot.client.values import AssignmentEffects, CourseRules
+from bot.client.writing import Calls, post_request, receipt
 from protos import lms_pb2
 
 

@@ -4,9 +4,9 @@ import secrets
 from collections.abc import Collection, Sequence
 from itertools import batched
 
-from bot.client.connection import Calls, post_request
 from bot.client.types import to_message
 from bot.client.values import EmbeddedFile, FileDecision, Origin
+from bot.client.writing import Calls, post_request
 from bot.core.previews.effects import Consent
 from protos import lms_pb2
 from protos.limits import APPROVED_FILES_MAX, SYNC_RECORDS_AT_ONCE

@@ -3,9 +3,10 @@
 import base64
 from collections.abc import Sequence
 
-from bot.client.connection import Calls, item_of, post_request, receipt
 from bot.client.derived import Team
+from bot.client.reading import item_of
 from bot.client.types import Receipt, to_text
+from bot.client.writing import Calls, post_request, receipt
 from protos import lms_pb2
 
 

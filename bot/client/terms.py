@@ -4,9 +4,10 @@ import base64
 from dataclasses import dataclass
 from datetime import datetime
 
-from bot.client.connection import Calls, item_of, post_request, receipt
+from bot.client.reading import item_of
 from bot.client.types import Receipt, from_message, to_text, to_timestamp
 from bot.client.values import Term, TermEffects
+from bot.client.writing import Calls, post_request, receipt
 from protos import lms_pb2
 
 

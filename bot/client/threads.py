@@ -1,9 +1,10 @@
 """The lists of threads that need an order, a page size or a timeout of their own."""
 
-from bot.client.connection import PAGE_SIZE, Calls, item_of
 from bot.client.derived import Thread
+from bot.client.reading import PAGE_SIZE, item_of
 from bot.client.types import message_with
 from bot.client.values import ThreadSelection, TutorPassage
+from bot.client.writing import Calls
 from protos import lms_pb2 as lms
 
 TUTOR_SECONDS = 10.0

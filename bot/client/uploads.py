@@ -6,9 +6,10 @@ from collections.abc import AsyncIterator, Iterator
 from contextlib import AbstractAsyncContextManager, contextmanager, suppress
 from typing import TYPE_CHECKING
 
-from bot.client import connection
-from bot.client.connection import NO_QUORUM, TOO_MANY_UPLOADS, RunningUpload
+from bot.client import failover
 from bot.client.downloads import DownloadCalls
+from bot.client.errors import NO_QUORUM, TOO_MANY_UPLOADS
+from bot.client.failover import RunningUpload
 from bot.client.values import File
 from bot.core.bad_values import BadFiles
 from bot.core.context import PROGRESS_LINE, using
@@ -86,7 +87,7 @@ class UploadCalls(DownloadCalls):
             name=file.name, media_type=file.media_type, size=file.size, sha256=file.sha256
         )
         resumes, has_restarted, furthest = file.size > CHUNK_BYTES, False, 0
-        busy_until = time.monotonic() + connection.UPLOAD_TURN_SECONDS
+        busy_until = time.monotonic() + failover.UPLOAD_TURN_SECONDS
 
         async def attempt(stub: LmsServiceAsyncStub, seconds: float) -> None:
             nonlocal resumes
@@ -114,7 +115,7 @@ class UploadCalls(DownloadCalls):
                 elif error.reason == NO_QUORUM and header.offset > furthest:
                     furthest = header.offset
                 elif error.reason == TOO_MANY_UPLOADS and time.monotonic() < busy_until:
-                    await asyncio.sleep(connection.BACKOFF_SECONDS_MAX)
+                    await asyncio.sleep(failover.BACKOFF_SECONDS_MAX)
                 else:
                     raise
 

@@ -10,19 +10,12 @@ from typing import TYPE_CHECKING
 import grpc
 from google.protobuf.message import Message
 
-from bot.client.connection import (
-    READ_SECONDS,
-    SESSION_ENDED,
-    WRITE_SECONDS,
-    Calls,
-    lms_error,
-    post_request,
-    receipt,
-    unexpected_answer,
-)
 from bot.client.derived import Session, User
+from bot.client.errors import SESSION_ENDED, lms_error, unexpected_answer
+from bot.client.reading import READ_SECONDS
 from bot.client.types import ImportCounts, Receipt, from_message, to_message
 from bot.client.values import LinkCode, RosterRow
+from bot.client.writing import WRITE_SECONDS, Calls, post_request, receipt
 from bot.core.errors import LmsError
 from protos import lms_pb2
 

@@ -15,7 +15,7 @@ from hashlib import sha256
 from pathlib import Path
 
 from bot.client import LmsClient, LmsError, User
-from bot.client.connection import exhausted
+from bot.client.errors import exhausted
 from bot.core.chat_state import ChatState, Dialog
 from bot.core.engine import Engine
 from bot.core.errors import ignoring

@@ -8,7 +8,7 @@ from uuid import uuid4
 import pytest
 
 from bot.client import Assignment, LmsError, Submission, Team
-from bot.client.connection import Calls
+from bot.client.writing import Calls
 from bot.core.previews import effects
 from storage.state.models import submissions
 from tests.bot.client.intercepting import intercept

@@ -10,8 +10,8 @@ from secrets import token_hex
 from bot.arguments import assignment_rules
 from bot.chat import Chat
 from bot.client import Assignment, LmsClient, LmsError, Receipt, Submission
-from bot.client.connection import NO_QUORUM
 from bot.client.drafts import ending
+from bot.client.errors import NO_QUORUM
 from bot.content.files.office_pages import convert_if_idle
 from bot.content.files.photos import ready_work, too_many, with_fewer_photos
 from bot.core.chat_state import Dialog

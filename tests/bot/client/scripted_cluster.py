@@ -5,7 +5,7 @@ from collections.abc import AsyncIterator
 import pytest
 import pytest_asyncio
 
-from bot.client import LmsClient, LmsError, NewAnnouncement, connection
+from bot.client import LmsClient, LmsError, NewAnnouncement, failover
 from tests.bot.client.scripted_node import ScriptedNode
 
 ID = "request-1"
@@ -31,7 +31,7 @@ async def client(nodes: list[ScriptedNode]) -> AsyncIterator[LmsClient]:
 @pytest.fixture
 def impatient(monkeypatch: pytest.MonkeyPatch) -> None:
     """Gives up soon. An answer that a busy machine delays is still not taken for a lost one."""
-    monkeypatch.setattr(connection, "RETRY_SECONDS", 1.0)
+    monkeypatch.setattr(failover, "RETRY_SECONDS", 1.0)
 
 
 def requests(nodes: list[ScriptedNode]) -> list[object]:

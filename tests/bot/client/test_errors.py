@@ -7,7 +7,7 @@ import pytest
 from google.rpc.error_details_pb2 import ErrorInfo
 from google.rpc.status_pb2 import Status
 
-from bot.client.connection import is_transient, lms_error
+from bot.client.errors import is_transient, lms_error
 from bot.core.errors import LmsError
 from bot.core.i18n import using_language
 from bot.core.references import plain_titles

@@ -7,7 +7,16 @@ from contextlib import AsyncExitStack
 import grpc
 import pytest
 
-from bot.client import LmsClient, LmsError, Material, NewAnnouncement, connection, events
+from bot.client import (
+    LmsClient,
+    LmsError,
+    Material,
+    NewAnnouncement,
+    events,
+    failover,
+    reading,
+    writing,
+)
 from bot.core import call_options, long_work
 from bot.core.context import PROGRESS_LINE, using
 from protos import lms_pb2
@@ -29,8 +38,8 @@ pytestmark = pytest.mark.slow
 
 @pytest.fixture
 def expects_silence(monkeypatch: pytest.MonkeyPatch, impatient: None) -> None:
-    monkeypatch.setattr(connection, "WRITE_SECONDS", 0.3)
-    monkeypatch.setattr(connection, "READ_SECONDS", 0.3)
+    monkeypatch.setattr(writing, "WRITE_SECONDS", 0.3)
+    monkeypatch.setattr(reading, "READ_SECONDS", 0.3)
 
 
 async def test_a_write_goes_on_to_the_next_node_with_the_same_request(
@@ -191,7 +200,7 @@ async def test_a_short_wait_asked_for_is_waited_and_a_long_one_reported(
 async def test_a_file_that_is_still_being_read_is_waited_for(
     nodes: list[ScriptedNode], client: LmsClient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(connection, "RETRY_SECONDS", 0.15)
+    monkeypatch.setattr(failover, "RETRY_SECONDS", 0.15)
     reading = refused(
         grpc.StatusCode.RESOURCE_EXHAUSTED,
         "EXTRACTION_RUNNING",
@@ -201,7 +210,7 @@ async def test_a_file_that_is_still_being_read_is_waited_for(
     for node in nodes:
         node.script = [reading, reading, reading, well]
     assert (await client.as_user("token").post(ID, NewAnnouncement(text="Hello."))).index == 7
-    monkeypatch.setattr(connection, "WORKING_SECONDS", 0.15)
+    monkeypatch.setattr(failover, "WORKING_SECONDS", 0.15)
     for node in nodes:
         node.script = [reading, reading, reading]
     error = await refusal_of_a_write(client)
@@ -237,7 +246,7 @@ async def test_every_call_carries_a_deadline(nodes: list[ScriptedNode], client: 
     write_seconds, read_seconds = [timeout for node in nodes for timeout in node.timeouts]
     assert 0 < read_seconds < write_seconds
     # gRPC rounds what it sends.
-    assert write_seconds < connection.WRITE_SECONDS + 1
+    assert write_seconds < writing.WRITE_SECONDS + 1
 
 
 async def test_a_watch_goes_on_from_its_cursor_on_whichever_node_answers(
@@ -326,7 +335,7 @@ async def test_files_are_read_only_when_there_is_memory_for_them(
 
     await asyncio.gather(*(hold(20) for _ in range(10)))
     assert max(peak) == 60
-    monkeypatch.setattr(connection, "UPLOAD_TURN_SECONDS", 0.01)
+    monkeypatch.setattr(failover, "UPLOAD_TURN_SECONDS", 0.01)
     async with client.room_for(1):
         with pytest.raises(LmsError) as raised:
             await hold(200)
@@ -337,9 +346,9 @@ async def test_files_are_read_only_when_there_is_memory_for_them(
 async def test_uploads_wait_for_their_turn_but_not_for_ever(
     client: LmsClient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(connection, "UPLOAD_TURN_SECONDS", 0.01)
+    monkeypatch.setattr(failover, "UPLOAD_TURN_SECONDS", 0.01)
     async with AsyncExitStack() as running:
-        for _ in range(connection.UPLOADS_AT_ONCE):
+        for _ in range(failover.UPLOADS_AT_ONCE):
             await running.enter_async_context(client._nodes.upload_turn())
         with pytest.raises(LmsError) as raised:
             await client.upload("essay.md", "text/markdown", b"A majority.")
@@ -349,14 +358,14 @@ async def test_uploads_wait_for_their_turn_but_not_for_ever(
 @pytest.fixture
 def single_attempt(monkeypatch: pytest.MonkeyPatch) -> None:
     """Only long work repeats a call."""
-    monkeypatch.setattr(connection, "RETRY_SECONDS", 1e-6)
+    monkeypatch.setattr(failover, "RETRY_SECONDS", 1e-6)
     monkeypatch.setattr(long_work, "QUIET_SECONDS", 0.0)
 
 
 async def test_long_work_repeats_a_write_with_more_time_and_says_that_it_waits(
     nodes: list[ScriptedNode], client: LmsClient, single_attempt: None, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(connection, "WRITE_SECONDS", 0.05)
+    monkeypatch.setattr(writing, "WRITE_SECONDS", 0.05)
 
     async def needs_more_time(context: Context) -> None:
         if context.time_remaining() < 0.15:
@@ -384,7 +393,7 @@ async def test_long_work_ends_at_its_deadline_and_admits_what_is_saved(
 
     async def write_twice(client: LmsClient) -> None:
         await client.as_user("token").post(ID, NewAnnouncement(text="Hello."))
-        monkeypatch.setattr(connection, "RETRY_SECONDS", 1e-6)
+        monkeypatch.setattr(failover, "RETRY_SECONDS", 1e-6)
         for node in nodes:
             node.script = [no_quorum]
         await client.as_user("token").post("request-2", NewAnnouncement(text="Hello again."))

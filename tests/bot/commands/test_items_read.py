@@ -16,7 +16,7 @@ from bot.client import (
     NewRegrade,
     RosterRow,
     Team,
-    connection,
+    reading,
     team_change,
 )
 from bot.commands.grading.rubric_input import Marks
@@ -173,8 +173,8 @@ async def test_feedback_reaches_the_new_partner_of_a_renamed_student(
 async def test_more_students_than_fit_into_one_request(
     grace: Chat, client: LmsClient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(connection, "FILTER_PEOPLE_MAX", 7)
-    monkeypatch.setattr(connection, "PAGE_SIZE", 3)
+    monkeypatch.setattr(reading, "FILTER_PEOPLE_MAX", 7)
+    monkeypatch.setattr(reading, "PAGE_SIZE", 3)
     assert (
         sorted(
             each.student

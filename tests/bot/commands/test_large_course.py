@@ -5,7 +5,7 @@ from datetime import timedelta
 
 import pytest
 
-from bot.client import LmsClient, NewDisabling, connection
+from bot.client import LmsClient, NewDisabling, reading
 from bot.core.declarations.naming import UnclearName
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
@@ -78,7 +78,7 @@ async def test_the_newest_of_very_many_submissions_are_listed_first(
     clock: Clock,
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(connection, "PAGE_SIZE", 1)
+    monkeypatch.setattr(reading, "PAGE_SIZE", 1)
     grace, ada = await chat("grace"), await chat("ada")
     due = clock() + timedelta(days=7)
     await grace.run("newassignment", title="Clocks", points=10, due=due)

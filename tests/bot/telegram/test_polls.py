@@ -5,7 +5,7 @@ import time
 import pytest
 
 from bot.client import Grade, LmsClient
-from bot.client.connection import post_request
+from bot.client.writing import post_request
 from tests.bot.telegram.course import enter
 from tests.bot.telegram.markup import Entity
 from tests.bot.telegram.people import Person

@@ -18,7 +18,7 @@ import pytest
 from bot import app
 from bot.adapters.telegram.http_client import CONNECT_SECONDS, HttpClient
 from bot.client import Admission, FoundChat, LmsClient, LmsError, NewAnnouncement, NewInvitation
-from bot.client.connection import exhausted
+from bot.client.errors import exhausted
 from bot.config import Config, TelegramSettings
 from bot.core.chat_state import ChatState, Session, Settings
 from bot.core.declarations.sign_in_ways import SignInWays

@@ -2,7 +2,7 @@
 
 from urllib.parse import urlencode
 
-from bot.client.connection import Calls
+from bot.client.writing import Calls
 from protos import lms_pb2
 from tests.bot.web.client import Json, Page, text_of
 from tests.bot.web.room import Room

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.client import Assignment, LmsError, connection
+from bot.client import Assignment, LmsError, failover
 from lms_cluster.api.calendars import READS_PER_CODE_MAX, SIGNATURE_CHARACTERS
 from tests.bot.web.calendars import carry_out, events, fetch, subscribe
 from tests.bot.web.client import text_of
@@ -104,6 +104,6 @@ async def test_an_outage_and_too_many_requests_are_no_empty_calendar(
     statuses = [(await fetch(eager))[0] for _ in range(READS_PER_CODE_MAX + 1)]
     assert statuses == [200] * READS_PER_CODE_MAX + [503]
     assert (await fetch(other))[0] == 200
-    monkeypatch.setattr(connection, "RETRY_SECONDS", 0.1)
+    monkeypatch.setattr(failover, "RETRY_SECONDS", 0.1)
     await room.classroom.stop_serving()
     assert (await fetch(other))[0] == 503

@@ -194,7 +194,7 @@ async def test_a_download_waits_for_a_node_that_prepares_its_copy(room, course, 
         if request.offset in waits_at and refusals:
             raise lms_error("PREPARING_COPY", file=refusals.pop(), retry_seconds=0.01)
 
-    monkeypatch.setattr("bot.client.connection.WORKING_SECONDS", 0)
+    monkeypatch.setattr("bot.client.failover.WORKING_SECONDS", 0)
     ada, lab = await room.open("ada"), await course.publish("data.bin", SMALL)
     waits_at, refusals = range(1), ["data.bin"] * 4
     node.append(prepare)
@@ -222,7 +222,7 @@ async def test_an_assignment_opens_while_its_file_cannot_be_had(
 
     # A page's card stops waiting for the copy by itself. A program's waits until the client gives up.
     monkeypatch.setattr("bot.replies.COPY_SECONDS", 0.1 if is_page else 3600)
-    monkeypatch.setattr("bot.client.connection.WORKING_SECONDS", 3600 if is_page else 0)
+    monkeypatch.setattr("bot.client.failover.WORKING_SECONDS", 3600 if is_page else 0)
     ada, grace, due = await room.open("ada"), await course.of("grace"), datetime.now(UTC) + timedelta(days=2)
     rules = AssignmentRules(files=(await grace.upload("lab.py", "", SOLVED_CODE.encode()),))
     with monkeypatch.context() as outage:

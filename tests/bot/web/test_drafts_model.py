@@ -5,7 +5,7 @@ from random import Random
 import pytest
 
 from bot.client import LmsClient
-from bot.client.connection import exhausted
+from bot.client.errors import exhausted
 from tests.bot.web.client import Json, Page, buttons_of, text_of
 from tests.bot.web.room import Room, handed_in, set_assignment
 from tests.seeds import seeds

@@ -12,7 +12,7 @@ import pytest
 from pptx import Presentation
 
 from bot.adapters.web.arrivals import Arrivals
-from bot.client import LmsError, Material, connection
+from bot.client import LmsError, Material, failover
 from bot.commands.submissions import work_upload
 from bot.core.files.file_content import content_at
 from bot.core.messages import MB
@@ -106,7 +106,7 @@ async def test_the_bot_sends_the_nodes_only_what_they_lack_and_holds_little_of_i
     monkeypatch.setattr(
         FileTransfers, "upload", lambda self, parts, *rest: upload(self, cut_off(parts), *rest)
     )
-    monkeypatch.setattr(connection, "RETRY_SECONDS", 0.06)  # each call ends, but the upload gets on
+    monkeypatch.setattr(failover, "RETRY_SECONDS", 0.06)  # each call ends, but the upload gets on
     tracemalloc.start()
     try:
         file = await ada.upload(path.name, "video/mp4", content_at(path))

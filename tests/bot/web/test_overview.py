@@ -9,7 +9,7 @@ import pytest
 from bot.adapters.web import drawing
 from bot.adapters.web.idle_time import IdleTime
 from bot.client import Admission, NewInvitation
-from bot.client.connection import Calls
+from bot.client.writing import Calls
 from protos import lms_pb2
 from tests.bot.web.client import Json, Refused, buttons_of, text_of
 from tests.bot.web.panels import changed, hand_in, overview, showing

@@ -8,7 +8,7 @@ import pytest
 
 from bot.adapters.web import adapter, overviews
 from bot.client import NewQuizStart, Quiz, TimedAttempt
-from bot.client.connection import post_request
+from bot.client.writing import post_request
 from protos import lms_pb2
 from storage.sqlite import Connection
 from tests.bot.web.client import Json, Page, buttons_of, text_of

@@ -5,7 +5,7 @@ import json
 import pytest
 
 from bot.client import LmsClient, Material
-from bot.client.connection import exhausted
+from bot.client.errors import exhausted
 from lms_cluster.classroom.events import EVENTS
 from protos import lms_pb2 as lms
 from tests.bot.web.client import Page, text_of

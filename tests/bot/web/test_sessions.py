@@ -3,7 +3,7 @@
 import pytest
 
 from bot.adapters.web import limits
-from bot.client import LmsError, NewPassword, connection
+from bot.client import LmsError, NewPassword, failover
 from bot.core.turn.dialog_steps import tag
 from tests.bot.web.client import Page, Refused, text_of
 from tests.bot.web.room import Room, announce, set_assignment
@@ -268,7 +268,7 @@ async def test_after_an_ended_session_a_stranger_reads_and_changes_nothing_of_th
 
 
 async def test_signing_out_works_while_the_nodes_are_down(room: Room, monkeypatch) -> None:
-    monkeypatch.setattr(connection, "RETRY_SECONDS", 0.0)
+    monkeypatch.setattr(failover, "RETRY_SECONDS", 0.0)
     page = await room.open("ada")
     await room.classroom.stop_serving()
     await page.say("/logout")

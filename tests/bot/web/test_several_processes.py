@@ -17,7 +17,7 @@ from PIL import Image
 from bot.adapters.web import retention
 from bot.adapters.web.limits import DAY_SECONDS
 from bot.client import Admission, LmsClient, LmsError, NewAnnouncement, NewInvitation, Submission
-from bot.client.connection import exhausted
+from bot.client.errors import exhausted
 from bot.state import attempts
 from bot.state.standby import keeper
 from lms_cluster.api.limits import Deadline

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from bot.client import LmsClient
-from bot.client.connection import Unreachable
+from bot.client.failover import Unreachable
 from bot.state.restored_backups import find_cluster
 from bot.state.store import BotStore
 from lms_cluster.dev_cluster.process import free_ports

@@ -6,7 +6,7 @@ import pytest
 import pytest_asyncio
 
 from bot.client import Quiz
-from bot.client.connection import post_request
+from bot.client.writing import post_request
 from tests.bot.commands.quizzes.quizzing import close, lms, said
 from tests.cards.course import mid_term
 from tests.lms_cluster.classroom.quizzes.draws import POOL, drawn

@@ -17,7 +17,7 @@ from bot.client import (
     Material,
     NewMaterial,
     Scheduled,
-    connection,
+    failover,
 )
 from bot.config import Config, ConfigError
 from bot.core import long_work
@@ -221,7 +221,7 @@ async def test_a_sync_is_completed_although_each_write_is_first_unconfirmed(
         return response
 
     monkeypatch.setattr(Writes, "post", confirm_only_repetitions)
-    monkeypatch.setattr(connection, "RETRY_SECONDS", 1e-6)
+    monkeypatch.setattr(failover, "RETRY_SECONDS", 1e-6)
     monkeypatch.setattr(long_work, "QUIET_SECONDS", 0.0)
     lines: list[str] = []
     with using(PROGRESS_LINE, lines.append):
