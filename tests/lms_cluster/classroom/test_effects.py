@@ -13,7 +13,7 @@ from lms_cluster.classroom.operations import COMMANDS, POSTS
 from lms_cluster.classroom.state_machine import read_effects
 from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
-from protos.effects import DESCRIBED, LISTED, RESTORED
+from protos.effects import KINDS
 from tests.lms_cluster.course import MINUTE_MS
 
 
@@ -38,9 +38,21 @@ def test_every_effect_has_a_sentence():
     source = "".join(path.read_text("utf-8") for path in Path(classroom.__file__).parent.rglob("*.py"))
     reasons = set(re.findall(r'\bEffect\(\s*"(\w+)"', source))
     only_a_digest = {"DATES"}
-    assert reasons - LISTED.keys() - DESCRIBED.keys() - RESTORED.keys() == only_a_digest, (
-        "Add it to a module in protos/effects/."
-    )
+    assert reasons - KINDS.keys() == only_a_digest, "Add it to a module in protos/effects/."
+
+
+def test_every_typed_value_is_named_like_the_reason_of_an_effect():
+    fields = lms.Effect.DESCRIPTOR.oneofs_by_name["value"].fields
+    assert {field.name.upper() for field in fields} <= KINDS.keys()
+
+
+def test_a_preview_has_the_usernames_and_numbers_of_its_effects(course):
+    release = lms.NewRelease(assignment_id=course.assignment())
+    course.grade(course.submission("ann", release.assignment_id))
+    effects = preview(course, "grace", release=release).effects
+    (grade,) = (effect.releases_grade for effect in effects if effect.HasField("releases_grade"))
+    ann = lms.Person(username="ann", name="Ann")
+    assert grade == lms.ReleasesGrade(student=ann, score=1500, maximum=2000)
 
 
 def test_only_those_who_may_write_get_a_preview_and_an_empty_request_breaks_none(course):
