@@ -402,7 +402,7 @@ class ReleasesGrade(_message.Message):
     SCORE_FIELD_NUMBER: _builtins.int
     MAXIMUM_FIELD_NUMBER: _builtins.int
     score: _builtins.int
-    """After the late penalty."""
+    """After the late penalty. A preview that only finds the effects does not check the range of typed points."""
     maximum: _builtins.int
     @_builtins.property
     def student(self) -> Global___Person: ...
