@@ -18,6 +18,7 @@ from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.i18n import N_, _, unless_zero
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import lines, rewritten
+from bot.core.sentences import joined
 from documents.language.name_search import Fit, called, plain_words
 from protos.limits import SECTION_CHARACTERS_MAX, SECTIONS_MAX
 
@@ -131,7 +132,7 @@ def by_section[Args: InSection, Result](
             except BadValue as error:
                 # "Nobody has handed it in" may be true only of these sections.
                 if sections:
-                    error.args = (f"{error}\n{_note(sections, words)}",)
+                    error.args = (joined((error, _note(sections, words)), "\n"),)
                 raise
             if isinstance(result, Card):
                 return cast(Result, replace(result, reply=_marked(result.reply, sections, words)))

@@ -17,13 +17,14 @@ from google.protobuf.timestamp_pb2 import Timestamp
 
 from bot.client import derived, values
 from bot.client.values import File, TestRun
-from bot.core.i18n import AnyText, LazyText, StoredName
+from bot.core.i18n import AnyText, LazyText
 from bot.core.previews import effect_values
 from bot.core.previews.effects import Effect
 from bot.core.previews.score_changes import ScoreChanges
 from bot.core.previews.write_reports import WriteReport
 from bot.core.references import reference
 from bot.core.richtext import changes_direction
+from bot.core.sentences import StoredName
 from documents.language.words import words_of
 from protos import lms_pb2
 from protos.effects import KINDS

@@ -20,7 +20,7 @@ from babel.messages.mofile import write_mo
 from babel.messages.pofile import read_po
 
 from bot.core.context import using
-from documents.language.name_order import as_spoken
+from bot.core.sentences import filled
 
 DOMAIN = "homeroom"
 LOCALE = Path(__file__).parents[1] / "locale"
@@ -31,10 +31,6 @@ LANGUAGES = {ENGLISH: "English", "de": "Deutsch"}
 
 _language: ContextVar[str] = ContextVar("language", default=ENGLISH)
 _time_zone: ContextVar[tuple[str, bool]] = ContextVar("time_zone", default=("", False))
-
-texts_with_commands: set[str] = set()
-"""The translations used so far that may name a command, with their placeholders. By these the web chat tells
-the bot's sentences from what users wrote."""
 
 
 class LazyText:
@@ -72,23 +68,9 @@ N_ = LazyText
 AnyText = str | LazyText
 
 
-class StoredName(str):
-    """A person's name that is stored as "Gupta, Priya". As the value of a placeholder it reads "Priya Gupta".
-    Elsewhere, as in a sorted list or an export, it is an ordinary string. The client makes these."""
-
-    __slots__ = ()
-
-
 def _(message: str, **values: object) -> str:
     """The translation of `message`, its placeholders filled."""
-    return _filled(translation(message), values)
-
-
-def _filled(text: str, values: dict[str, object]) -> str:
-    if " /" in text or "{command}" in text:
-        texts_with_commands.add(text)
-    spoken = {key: as_spoken(value) for key, value in values.items() if isinstance(value, StoredName)}
-    return text.format_map(values | spoken)
+    return filled(translation(message), values)
 
 
 def translation(message: str) -> str:
@@ -101,7 +83,7 @@ def ngettext(singular: str, plural: str, count: float, **values: object) -> str:
     plural."""
     whole = int(count)
     form, shown = (whole, whole) if whole == count else (2, decimal(str(count)))
-    return _filled(_catalog(_language.get()).ngettext(singular, plural, form), values | {"count": shown})
+    return filled(_catalog(_language.get()).ngettext(singular, plural, form), values | {"count": shown})
 
 
 def unless_zero(singular: str, plural: str, count: int, **values: object) -> list[str]:

@@ -3,8 +3,9 @@
 import re
 from collections.abc import Iterable, Sequence
 
-from bot.core.i18n import N_, AnyText, StoredName, _, decimal, ngettext
+from bot.core.i18n import N_, AnyText, _, decimal, ngettext
 from bot.core.references import LABEL_CHARACTERS_MAX, has_references, reference
+from bot.core.sentences import StoredName
 from documents.formulas import FORMULA
 from documents.language.name_order import as_spoken
 

@@ -15,6 +15,7 @@ from operator import attrgetter, is_
 from typing import Any, ClassVar
 
 from bot.core.i18n import AnyText
+from bot.core.sentences import CommandName, Sentence
 from documents.formulas import FORMULA
 from documents.text_files import without_control_characters as without_control_characters  # noqa: PLC0414
 
@@ -59,6 +60,8 @@ class Span:
     """What only a page shows. Other services show `text`."""
     marks: Marks = ()
     """Only a quote or code has marks."""
+    is_command: bool = field(default=False, compare=False)
+    """The text is a command that a sentence of the bot names. A page shows its title."""
 
     def part(self, start: int, end: int) -> Span:
         """The span with a piece of its text. A piece of a formula or a table is only text."""
@@ -143,15 +146,27 @@ Content = Text | Block | AnyText
 
 
 def plain(text: AnyText) -> Text:
-    return Text((Span(str(text)),))
+    return Text(_spans(text, Style.PLAIN))
 
 
 def bold(text: AnyText) -> Text:
-    return Text((Span(str(text), Style.BOLD),))
+    return Text(_spans(text, Style.BOLD))
 
 
 def italic(text: AnyText) -> Text:
-    return Text((Span(str(text), Style.ITALIC),))
+    return Text(_spans(text, Style.ITALIC))
+
+
+def _spans(text: AnyText, style: Style) -> tuple[Span, ...]:
+    """Returns one span for each command that the text names, and one for the words between them."""
+    words = str(text)
+    if not isinstance(words, Sentence):
+        return (Span(words, style),)
+    spans = []
+    for is_command, parts in groupby(words.parts, lambda part: isinstance(part, CommandName)):
+        if run := "".join(parts):
+            spans.append(Span(run, style, is_command=is_command))
+    return tuple(spans)
 
 
 def code(text: AnyText, language: str = "", *, marks: Marks = ()) -> Text:
@@ -203,8 +218,10 @@ def join(parts: Iterable[Content], separator: str = "") -> Text:
             joined.append(Span(separator))
         if isinstance(part, Text):
             joined += part.parts
+        elif isinstance(part, Block):
+            joined.append(part)
         else:
-            joined.append(part if isinstance(part, Block) else Span(str(part)))
+            joined += _spans(part, Style.PLAIN)
         has_begun = has_begun or not isinstance(part, Text) or bool(part.parts)
     return Text(tuple(joined))
 

@@ -18,6 +18,7 @@ from bot.core.i18n import _
 from bot.core.messages import ChatGone, Reply, Role
 from bot.core.retries import send_with_retry
 from bot.core.richtext import plain
+from bot.core.sentences import joined
 from bot.state.store import BotStore
 from protos.shared.logs import Logger
 
@@ -96,7 +97,7 @@ def _signed_out(state: ChatState) -> str:
         "or ask your instructor for a new link. Then check that your latest work is there. If you changed "
         "your password recently, change it again."
     )
-    return " ".join([text, _("Your draft may be lost.")]) if state.has_lost_draft else text
+    return joined((text, _("Your draft may be lost.")), " ") if state.has_lost_draft else text
 
 
 async def _until_restore(client: LmsClient, store: BotStore, signed_in: dict[str, Session]) -> frozenset[str]:

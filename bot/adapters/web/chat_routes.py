@@ -16,7 +16,6 @@ from bot.adapters.web.adapter import WebAdapter
 from bot.adapters.web.browsers import digest
 from bot.adapters.web.field_times import typed_at
 from bot.adapters.web.limits import Rate
-from bot.adapters.web.named_commands import command_titles
 from bot.adapters.web.responses import Refusal, bad_request, body_of, field_of, json_response
 from bot.adapters.web.texts import translations
 from bot.adapters.web.upload_routes import file_bytes_max
@@ -46,6 +45,7 @@ from bot.core.i18n import _, current_language, duration, set_language
 from bot.core.memory.last_message import RecentValues
 from bot.core.messages import Delay, FileRef, FileUnavailable, Frontend, Incoming, Moment, View
 from bot.core.parsing.parser import LINE_CHARACTERS_MAX, BadLine, clean_line, link_as_command
+from bot.core.registry import Registry
 from bot.replies.drafts import assignment_of
 from bot.state.history import IDS_PER_SECOND, Json, Message
 from protos.limits import FILE_BYTES_MAX
@@ -124,7 +124,7 @@ class ChatRoutes:
                 "pageVersion": static.page_version(),
                 "language": current_language(),
                 "texts": translations(current_language()),
-                "commandTitles": None if has_titles else command_titles(adapter.registry),
+                "commandTitles": None if has_titles else _command_titles(adapter.registry),
                 "user": browser.username if browser else "",
                 "owner": _owner(chat, state),
                 "browser": digest(chat)[:16],
@@ -502,6 +502,11 @@ def _message_id(body: Json, name: str) -> str:
     if value and not _MESSAGE_ID.fullmatch(value):
         raise bad_request()
     return value
+
+
+def _command_titles(registry: Registry) -> dict[str, str]:
+    """Returns what the page shows for each command that a sentence names, such as "Sign in" for "/login"."""
+    return {f"/{name}": command.page_title for name, command in registry.commands.items()}
 
 
 def _shown(message: Message, is_transient: bool) -> Json:

@@ -11,7 +11,6 @@ from types import UnionType
 from typing import Any
 
 from bot.adapters.folding import folded_buttons
-from bot.adapters.web.named_commands import named_commands
 from bot.core.blocks import Attached, Blocks, InPanel, Rearranged
 from bot.core.declarations.args import Choice
 from bot.core.i18n import LazyText
@@ -22,7 +21,6 @@ from bot.state.history import Json
 from documents.formulas.typed import typed_formulas
 
 _BREAK = Span("\n")
-_OWN_WORDS = frozenset({Style.PLAIN, Style.BOLD, Style.ITALIC})
 _NEXT_WORD = re.compile("_(.)")
 
 
@@ -34,8 +32,8 @@ def _span(span: Span) -> Json:
     """A quote with formulas also has `pieces`. A span with marks has `runs` instead: the `pieces` of each
     marked or unmarked part."""
     shown: Json = {"text": span.text, "style": span.style.value, "detail": span.detail}
-    if span.style in _OWN_WORDS and (commands := named_commands(span.text)):
-        shown["commands"] = commands
+    if span.is_command:
+        shown["commands"] = [span.text]
     formulas = typed_formulas(span.text) if span.style is Style.QUOTE else []
     if span.marks:
         shown["runs"] = [

@@ -32,6 +32,7 @@ from bot.core.i18n import _
 from bot.core.memory.known_passwords import MASK
 from bot.core.messages import Reply
 from bot.core.richtext import bold, lines
+from bot.core.sentences import joined
 from bot.replies import as_saved, button, card
 from bot.replies.quiz_rules import own_quiz
 
@@ -239,7 +240,7 @@ async def keep_text(
         ):
             return await undecided_texts.already_saved(chat, assignment, quiz, place, words)
         hint = _("I have not used this message. To see where you are, open /quiz. To leave, use /cancel.")
-        raise MayBeAnswer(f"{why_not or error.message}\n{hint}") from None
+        raise MayBeAnswer(joined((why_not or error.message, hint), "\n")) from None
     if receipt.item is not None and receipt.item.unmatched:
         return as_saved(_passed_on_card(assignment, place), receipt)
     if receipt.item is not None:

@@ -13,6 +13,7 @@ from bot.core.messages import (
     Role,
 )
 from bot.core.registry import Registry
+from bot.core.sentences import CommandName, joined
 
 _ROLES = {
     Role.STUDENT: N_("students"),
@@ -31,7 +32,10 @@ def permission_error(command: Command, state: ChatState, incoming: Incoming, now
     gives_up_token = command.name == "logout" and bool(state.join_token or state.ended_token)
     if not (roles & command.roles or gives_up_token):
         if state.join_token and not state.session:
-            return _("Once your request is approved, you can use {command}.", command=f"/{command.name}")
+            return _(
+                "Once your request is approved, you can use {command}.",
+                command=CommandName(f"/{command.name}"),
+            )
         return wrong_role(command, roles) if state.session else sign_in_first(command)
     if signs_in(command) and now < state.locked_until:
         return _(
@@ -42,7 +46,7 @@ def permission_error(command: Command, state: ChatState, incoming: Incoming, now
 
 
 def sign_in_first(command: Command) -> str:
-    return _("Please /login first, then {command}.", command=f"/{command.name}")
+    return _("Please /login first, then {command}.", command=CommandName(f"/{command.name}"))
 
 
 def wrong_role(command: Command, roles: frozenset[Role]) -> str:
@@ -51,7 +55,7 @@ def wrong_role(command: Command, roles: frozenset[Role]) -> str:
         to_return = _(
             "If your term has ended and you take the course again, use /logout, then open the invitation."
         )
-        return f"{signed_in} {to_return}" if Role.STUDENT in roles else signed_in
+        return joined((signed_in, to_return), " ") if Role.STUDENT in roles else signed_in
     if Role.ASSISTANT in roles and (needed := command.roles & PERMISSIONS):
         return _(
             "For {command} you need the permission “{permission}”. An instructor can give it with "
@@ -61,12 +65,14 @@ def wrong_role(command: Command, roles: frozenset[Role]) -> str:
         )
     people = [str(name) for role, name in _ROLES.items() if role in command.roles]
     refusal = _(
-        "Only {people} can use {command}.", people=_(" and ").join(people), command=f"/{command.name}"
+        "Only {people} can use {command}.",
+        people=_(" and ").join(people),
+        command=CommandName(f"/{command.name}"),
     )
     if needs_teaching(command, roles):
-        return f"{refusal} " + _("To become an instructor as well, choose /teach.")
+        return joined((refusal, _("To become an instructor as well, choose /teach.")), " ")
     if Role.INSTRUCTOR in roles and command.for_instructors:
-        return f"{refusal} {command.for_instructors}"
+        return joined((refusal, command.for_instructors), " ")
     return refusal
 
 

@@ -30,6 +30,7 @@ from bot.core.parsing.vocabulary import (
 )
 from bot.core.phrases import shorten
 from bot.core.previews.effects import STAMP, digest_in
+from bot.core.sentences import joined
 from bot.core.turn import dialog_steps as steps
 from bot.core.turn.conversation import ChatConversation
 
@@ -295,7 +296,7 @@ class AnswerHandler:
             longer = steps.append_paragraph(dialog, text, line, self._incoming.message)
         except BadValue as bad:
             not_added = _("I did not add that to your text.")
-            error = f"{error}\n{not_added} {bad}".strip()
+            error = joined((error, joined((not_added, bad), " ")), "\n")
             await self._runner.advance(dialog, error, steps.files_arg(command))
         else:
             await self._runner.advance(longer, error, given=(text,))

@@ -20,6 +20,7 @@ from bot.core.messages import Awaited, Reply
 from bot.core.phrases import shorten
 from bot.core.references import reference
 from bot.core.richtext import Content, lines, plain, quote
+from bot.core.sentences import CommandName, joined
 from bot.core.turn import dialog_steps as steps
 from bot.core.turn.conversation import ChatConversation
 
@@ -92,12 +93,12 @@ class Asking:
             await self._advance(steps.fill(dialog, arg, known, self._secrets))
             return
         if isinstance(arg, ButtonOption) and not (isinstance(arg, DecidingArg) or arg.label):
-            await self._replies.refuse(f"{error}\n{arg.prompt}")
+            await self._replies.refuse(joined((error, arg.prompt), "\n"))
             return
         if not self._conversation.incoming.private:
             # The next message can be from anybody.
             hint = _("Type everything in one message, for example: {example}", example=command.example)
-            await self._replies.refuse(f"{error}\n{hint}" if error else hint)
+            await self._replies.refuse(joined((error, hint), "\n"))
             return
         if command.aside and self._replies.suspended.dialog is not None and (error or unclear):
             await self._replies.refuse_input(command, dialog, unclear.as_refusal() if unclear else error)
@@ -107,9 +108,9 @@ class Asking:
         if invalid >= steps.INVALID_ANSWERS_MAX and not (dialog.files or dialog.origin or has_feedback):
             cancelled = _(
                 "Cancelled {command}, after three invalid answers. Nothing was saved.",
-                command=f"/{command.name}",
+                command=CommandName(f"/{command.name}"),
             )
-            await self._replies.refuse(f"{error}\n{cancelled}")
+            await self._replies.refuse(joined((error, cancelled), "\n"))
             return
         dialog = steps.without_card(dialog).with_shown(refusals=invalid)
         dialog = replace(dialog, asking=arg.name, effects=None)

@@ -29,6 +29,7 @@ from bot.core.previews.findings import DoubtfulFile
 from bot.core.previews.rehearsal import ReadOnlyChat, rehearse
 from bot.core.previews.score_changes import describe_score_changes
 from bot.core.richtext import Content, Span, Style, Text, bold, lines, plain, quote
+from bot.core.sentences import CommandName
 from bot.core.turn import dialog_steps as steps
 from bot.core.turn.conversation import ChatConversation
 from documents.language.name_order import as_spoken
@@ -236,7 +237,7 @@ class Cards:
         if card is None and preview.scores:
             card = Reply(plain(_("{command} also changes scores. Continue?", command=f"/{command.name}")))
         elif card is None:
-            card = Reply(bold(_("Continue with {command}?", command=f"/{command.name}")))
+            card = Reply(bold(_("Continue with {command}?", command=CommandName(f"/{command.name}"))))
         return replace(card, text=lines(card.text, *added)) if added else card
 
     def question_about(self, preview: Preview) -> Text:

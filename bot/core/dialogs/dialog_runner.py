@@ -31,6 +31,7 @@ from bot.core.parsing.vocabulary import confirms
 from bot.core.previews.effects import Consent, EffectsChanged, digest_in
 from bot.core.previews.score_changes import collecting_scores, with_score_changes
 from bot.core.richtext import lines, plain
+from bot.core.sentences import CommandName, joined
 from bot.core.turn import dialog_steps as steps
 from bot.core.turn import repeatable
 from bot.core.turn.conversation import ChatConversation, with_term
@@ -91,7 +92,7 @@ class DialogRunner(DialogReplies):
         elif is_saved:
             result = _("Deleted the draft.")
         else:
-            result = _("Cancelled {command}. Nothing was saved.", command=f"/{dialog.command}")
+            result = _("Cancelled {command}. Nothing was saved.", command=CommandName(f"/{dialog.command}"))
         await self._show(dialog, Reply(lines(result, *self._close(dialog))))
 
     def _close(self, dialog: Dialog) -> list[str]:
@@ -165,7 +166,7 @@ class DialogRunner(DialogReplies):
         except BadValue as bad:
             if not self.reports_bad_values:
                 raise
-            await self.refuse_input(command, dialog, f"{error}\n{bad}" if error else str(bad))
+            await self.refuse_input(command, dialog, joined((error, bad), "\n"))
         except LmsError as failure:
             await self.failures.report(command, dialog, failure)
         except Exception:
@@ -320,7 +321,7 @@ class DialogRunner(DialogReplies):
     async def _ask_before_card(
         self, command: Command, dialog: Dialog, arg: Arg, error: AnyText, rejection: AnyText
     ) -> None:
-        why = f"{error}\n{rejection}".strip()
+        why = joined((error, rejection), "\n")
         if decided := await self._batches.with_only_choice(command, dialog, arg, why):
             await self.advance(decided)
             return

@@ -17,6 +17,7 @@ from bot.core.errors import LmsError, NotSignedIn
 from bot.core.i18n import N_, AnyText, LazyText, _, duration
 from bot.core.messages import Button, Frontend, Role
 from bot.core.registry import Registry
+from bot.core.sentences import joined
 from bot.core.turn import dialog_steps as steps
 from bot.core.turn import repeatable
 from bot.core.turn.conversation import ChatConversation
@@ -85,7 +86,7 @@ class Failures:
         """The nodes could not say what a plain message is for. No guess may wait for them, and run later."""
         if error.code == "UNAUTHENTICATED":
             self._conversation.note_session_ended()
-            await self._replies.refuse(f"{SESSION_ENDED} " + _("Then send your message again."))
+            await self._replies.refuse(joined((SESSION_ENDED, _("Then send your message again.")), " "))
         else:
             why = _NO_QUORUM if error.reason == "NO_QUORUM" else error.message
             await self._replies.refuse(why, self._conversation.hold(_("Try again")))
@@ -160,10 +161,11 @@ class Failures:
                 if conversation.incoming.frontend is Frontend.PAGE:
                     message = _("Wrong user name or password.")
                 if self._registry.services and not conversation.ways.passwords:
-                    message += "\n" + _(
+                    who_has_one = _(
                         "In this course, only administrators have passwords. Everybody else signs in with "
                         "their university account or a link."
                     )
+                    message = joined((message, who_has_one), "\n")
                 await self._advance(dialog, message, secret)
         else:
             conversation.note_session_ended()
@@ -175,9 +177,10 @@ class Failures:
     async def _report_fields(self, command: Command, dialog: Dialog, error: LmsError) -> None:
         """Ask again for the first invalid argument."""
         sentences = [why for why in error.violations.values() if why == error.message or _names_a_file(why)]
-        reason = "\n".join(
-            str(why) if why in sentences else f"{field}: {why}" for field, why in error.violations.items()
-        )
+        reasons = []
+        for field, why in error.violations.items():
+            reasons.append(why if why in sentences else joined((field, why), ": "))
+        reason = joined(reasons, "\n")
         invalid = rejected_fields(command, error.violations)
         for each, why in invalid:
             self._replies.forms.reject(each, dialog.words.get(each.name), why)

@@ -8,6 +8,7 @@ from bot.core.drafts.drafts import Drafts
 from bot.core.i18n import _
 from bot.core.messages import Reply
 from bot.core.richtext import plain
+from bot.core.sentences import CommandName
 from bot.core.turn import repeatable
 from bot.core.turn.conversation import ChatConversation
 from bot.core.turn.dialog_steps import awaited_text, without_card
@@ -70,7 +71,7 @@ class SuspendedDialog:
         chat = self._conversation
         if dialog in Drafts(chat):
             return
-        text = _("Cancelled {command}. Nothing was saved.", command=f"/{dialog.command}")
+        text = _("Cancelled {command}. Nothing was saved.", command=CommandName(f"/{dialog.command}"))
         reply = Reply(plain(text), is_about_earlier=True)
         if _is_filled_form(dialog) and chat.signed_in and dialog.username == chat.username:
             way_back = repeatable.button(chat, _("Go back to it"), without_card(dialog))

@@ -14,6 +14,7 @@ from bot.core.dialogs.questions import Questions, keep_part
 from bot.core.errors import LmsError
 from bot.core.i18n import AnyText
 from bot.core.references import plain_titles
+from bot.core.sentences import joined
 from bot.core.turn import dialog_steps as steps
 from bot.core.turn.conversation import ChatConversation
 
@@ -77,7 +78,7 @@ class ValueChecks:
                 if arg is None:
                     error, arg = rejection, filled
                 elif dialog.intent and rejection not in str(error):
-                    error = f"{error}\n{rejection}"  # no word of a sentence may vanish
+                    error = joined((error, rejection), "\n")  # no word of a sentence may vanish
         if dialog.periods and self._registry.understanding and steps.has_targets(command, dialog):
             dated = await self._registry.understanding.with_dates(self._conversation, dialog)
             dates = [each for each in command.args if each.name in dated.words.keys() - dialog.words.keys()]

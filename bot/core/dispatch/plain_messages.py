@@ -35,6 +35,7 @@ from bot.core.messages import UNDO, FileRef
 from bot.core.parsing import parser
 from bot.core.parsing.parser import Call
 from bot.core.parsing.vocabulary import cancels, confirms, is_button_word, is_short, is_undo_label
+from bot.core.sentences import CommandName, joined
 from bot.core.turn import dialog_steps as steps
 from bot.core.turn.conversation import ChatConversation
 from bot.core.turn.passwords import hide_passwords
@@ -412,7 +413,9 @@ class PlainMessages:
             return _("Did you mean this draft? It is not handed in yet.")
         if dialog.asking and not dialog.on_yes:
             return ""
-        return _("Did you mean {command}? Please confirm or cancel it.", command=f"/{dialog.command}")
+        return _(
+            "Did you mean {command}? Please confirm or cancel it.", command=CommandName(f"/{dialog.command}")
+        )
 
     def _follows_notification(self, dialog: Dialog) -> bool:
         """Whether a notification stood below the card when the user sent the message."""
@@ -593,7 +596,7 @@ class PlainMessages:
                 "materials."
             )
             hint = _("To become an instructor as well, choose /teach.")
-            await self.runner.refuse(f"{why} {hint}", *self.starter.teach_buttons())
+            await self.runner.refuse(joined((why, hint), " "), *self.starter.teach_buttons())
         elif len(commands) == 1 and await self._only_names_item(commands[0], caption):
             await self.starter.start(Call(commands[0].name, "".join(item.values()) or caption), expired)
         elif (

@@ -23,6 +23,7 @@ from bot.core.messages import Button
 from bot.core.parsing import parser
 from bot.core.parsing.parser import Arguments, Call
 from bot.core.parsing.vocabulary import cancels
+from bot.core.sentences import CommandName
 from bot.core.turn import dialog_steps as steps
 from bot.core.turn.conversation import ChatConversation
 from bot.core.turn.deletion import delete_incoming
@@ -117,7 +118,7 @@ class CommandStarter:
             await self._runner.send(
                 _(
                     "Nothing was saved, because ten minutes passed without an answer to {command}.",
-                    command=f"/{expired.command}",
+                    command=CommandName(f"/{expired.command}"),
                 )
             )
         error = access.permission_error(command, self._conversation.state, self._incoming, self._now)

@@ -6,8 +6,10 @@ from collections.abc import Container, Iterator
 import pytest
 
 from bot.adapters.web import drawing
-from bot.core.i18n import _, using_language
-from bot.core.richtext import plain, quote
+from bot.core.bad_values import BadValue
+from bot.core.i18n import N_, _, using_language
+from bot.core.richtext import bold, lines, plain, quote
+from bot.core.sentences import CommandName, joined
 from tests.bot.web.client import Json, Page
 from tests.bot.web.panels import hand_in, overview
 from tests.bot.web.room import announce, set_assignment
@@ -89,15 +91,30 @@ async def test_ordinary_replies_and_places_name_nothing_internal(room, language)
 
 
 def titled(text) -> list[str]:
-    return drawing.spans(text)[0].get("commands", [])
+    return [span["text"] for span in drawing.spans(text) if span.get("commands")]
 
 
 @pytest.mark.parametrize("language", ["en", "de"])
 def test_a_command_has_its_title_only_in_a_sentence_of_the_bot(language) -> None:
     with using_language(language):
-        sentence = _("Only {people} can use {command}.", people="…", command="/grade")
+        sentence = _("Only {people} can use {command}.", people="…", command=CommandName("/grade"))
         assert titled(plain(sentence)) == ["/grade"]
         assert titled(quote(sentence)) == []
         assert titled(plain(_("Choose the poll in /polls."))) == ["/polls"]
         assert titled(plain(_("Published {item}", item="Implement /login, then /polls."))) == []
         assert titled(plain(_("Start a new round with /quiz practice."))) == []
+
+
+def test_a_users_words_name_no_command_even_if_they_repeat_a_sentence_of_the_bot() -> None:
+    sentence = _("Choose the poll in /polls.")
+    typed = sentence.encode().decode()
+    assert titled(plain(typed)) == []
+    assert titled(plain(_("Published {item}", item=typed))) == []
+    assert titled(plain(_("Only {people} can use {command}.", people="…", command="/grade"))) == []
+
+
+def test_a_command_keeps_its_title_on_the_way_into_a_reply() -> None:
+    error = BadValue(N_("Choose the poll in /polls."))
+    text = lines(bold(joined((error, "Try /polls."), " ")), _("Published {item}", item=error))
+    assert text.plain == "Choose the poll in /polls. Try /polls.\nPublished Choose the poll in /polls."
+    assert titled(text) == ["/polls", "/polls"]
