@@ -20,6 +20,7 @@ from bot.core.declarations.listeners import Listener, RecipientName, Subject
 from bot.core.i18n import LazyText
 from bot.core.messages import (
     Button,
+    Proof,
     Reply,
     Role,
     Unfinished,
@@ -45,6 +46,7 @@ class Notice:
     unfinished: Unfinished | None = None
     """A part of the details."""
     invites_reply: bool = False
+    proofs: tuple[Proof, ...] = ()
 
 
 type Notify[Item] = Callable[[Event, Item, Calendar], Notice | None]

@@ -488,6 +488,16 @@ class Unfinished:
     text: Text
 
 
+@dataclass(frozen=True, slots=True)
+class Proof:
+    """The lines of a reply that prove a hand-in. They are the student's evidence, so a history keeps them
+    when it deletes the rest. They must name nobody."""
+
+    receipt: str
+    heading: tuple[str, ...] = ()
+    """What was handed in, and when. It stays after an erasure, but not after its item is taken back."""
+
+
 class Awaited(Enum):
     """The kind of answer that a reply asks for."""
 
@@ -559,6 +569,8 @@ class Reply:
     """The user's input is stored on a majority of the nodes."""
     entry: int = 0
     """The index of that write in the replicated log, for programs. People do not see it."""
+    proofs: tuple[Proof, ...] = ()
+    """One for each hand-in whose receipt the text has."""
     is_receipt: bool = True
     """With `saved`, a page ticks the first line. Above an answer, the tick would say that it is right."""
     notice: bool = False

@@ -132,9 +132,8 @@ def _texts(reply: Reply) -> list[str]:
     """The texts of the reply that have references."""
     poll, topic, unfinished = reply.poll, reply.in_group.topic, reply.unfinished
     others = poll and poll.description, topic and topic.title, unfinished and unfinished.text
-    return [
-        *filter(has_references, strings_in((reply.text, reply.buttons, reply.brief, reply.result, others)))
-    ]
+    parts = reply.text, reply.buttons, reply.brief, reply.result, reply.proofs, others
+    return [*filter(has_references, strings_in(parts))]
 
 
 def _changed(reply: Reply, change: Callable[[str, bool], str]) -> Reply:
@@ -161,6 +160,7 @@ def _changed(reply: Reply, change: Callable[[str, bool], str]) -> Reply:
         text=spans(reply.text),
         buttons=rewritten(reply.buttons, {Button: in_button}),
         result=spans(reply.result),
+        proofs=spans(reply.proofs),
         brief=reply.brief and spans(reply.brief),
         poll=poll and replace(poll, description=spans(poll.description)),
         in_group=in_group,

@@ -101,6 +101,7 @@ def as_message(notice: Notice) -> Reply:
         buttons,
         on_reply=notice.on_reply,
         unfinished=notice.unfinished,
+        proofs=notice.proofs,
         line_below=LineBelow.INVITED if notice.invites_reply else LineBelow.UNRELATED,
     )
 
@@ -152,7 +153,8 @@ def digest(messages: Sequence[Reply]) -> Reply:
     on_reply = on_replies.pop() if len(on_replies) == 1 else AMBIGUOUS
     reply = Reply(join((title, *texts), "\n\n"), tuple(rows[:DIGEST_BUTTONS_MAX]), on_reply=on_reply)
     classmates = frozenset(name for each in messages for name in each.delivery.classmates)
-    reply = replace(reply, delivery=Delivery(classmates=classmates))
+    proofs = tuple(proof for message in messages for proof in message.proofs)
+    reply = replace(reply, proofs=proofs, delivery=Delivery(classmates=classmates))
     # None of several notifications is the next step.
     return reply.changing_buttons(lambda each: replace(each, weight=Weight.PLAIN))
 

@@ -14,7 +14,6 @@ from typing import Any
 from bot.client.classmates import ANYBODY
 from bot.core.richtext import Style
 from bot.state.group_commit import without_sync
-from bot.state.kept_receipts import receipt_in
 
 MESSAGES_MAX = 2_000
 """For each chat. A further message replaces the oldest."""
@@ -61,6 +60,8 @@ class Message:
     sources: list[Json] = field(default_factory=list)
     """What it shows of the course. Each has the `cursor` of an event or the id of an `item`, the log `index`
     at which that was read, and whether `edits` outdate the message. Earlier releases have noted none."""
+    proofs: list[Json] = field(default_factory=list)
+    """Each has the `receipt` of a hand-in, and the lines of its `heading`."""
     is_revised: bool = False
     """It was rewritten after something had been taken back."""
 
@@ -185,7 +186,7 @@ class History:
             message = Message(number, username, **json.loads(document))
             if any(remaining.get(name, inf) * IDS_PER_SECOND > number for name in message.classmates):
                 keys.update(file["key"] for file in message.files if file.get("key"))
-                text = receipt_in(message.text, is_saved=message.kind == "saved")
+                text = _text_of(message.proofs)
                 spans = [{"text": text, "style": Style.PLAIN.value, "detail": ""}]
                 left = {"own": False, "spans": spans, "kind": message.kind, "classmates": []}
                 receipts[number] = left if text else None
@@ -206,3 +207,10 @@ class History:
     def _select(self, condition: str, *values: object) -> list[Message]:
         rows = self._database.execute(f"SELECT id, username, document FROM message WHERE {condition}", values)  # noqa: S608
         return [Message(number, username, **json.loads(document)) for number, username, document in rows]
+
+
+def _text_of(proofs: Sequence[Json]) -> str:
+    lines: list[str] = []
+    for proof in proofs:
+        lines += [*proof["heading"], proof["receipt"]]
+    return "\n".join(lines)

@@ -11,6 +11,7 @@ from bot.core.declarations.confirmation import PREPARED
 from bot.core.messages import FileRef, Role
 from bot.state.migrations import STEPS
 from bot.state.store import BotStore, StoreUnreadable
+from protos.receipts import short_receipt
 from tests.bot.earlier_files import add_chat, file_of, loaded
 
 NEWEST = max(STEPS)
@@ -145,3 +146,26 @@ def test_the_replies_of_release_0_8_stay_until_an_erasure_and_the_users_own_word
         assert [each.id for each in store.history.before("1", "ada", 9, 9)] == [1, 2]
         store.history.forget_classmates({}, 1.0)
         assert [(each.id, each.reply_to) for each in store.history.before("1", "ada", 9, 9)] == [(2, None)]
+
+
+@pytest.mark.parametrize(
+    ("kind", "text", "kept"),
+    [
+        (
+            "saved",
+            "Handed in A1\nFor: Linus\nTime: 9:00\nReceipt: {}",
+            "Handed in A1\nTime: 9:00\nReceipt: {}",
+        ),
+        ("saved", "A1 ist abgegeben\nFür: Linus\nQuittung: {}", "A1 ist abgegeben\nQuittung: {}"),
+        ("notification", "Linus handed in A1\nReceipt: {}", "Receipt: {}"),
+    ],
+)
+def test_a_receipt_of_release_0_8_outlasts_an_erasure(path: Path, kind: str, text: str, kept: str) -> None:
+    receipt = short_receipt("S1", "a" * 64, 7, 1)
+    document = {"own": False, "kind": kind, "spans": [{"text": text.format(receipt)}]}
+    with file_of(11, path) as database:
+        database.execute("INSERT INTO message VALUES (1, 'web', '1', 'ada', ?)", (json.dumps(document),))
+    with closing(BotStore(path, "web")) as store:
+        for _erasure in range(2):
+            store.history.forget_classmates({}, 1.0)
+            assert [each.text for each in store.history.before("1", "ada", 9, 9)] == [kept.format(receipt)]

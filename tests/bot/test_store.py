@@ -1,6 +1,5 @@
 """What the bot remembers, and who may read it."""
 
-import json
 import sqlite3
 import stat
 from dataclasses import is_dataclass
@@ -118,27 +117,15 @@ def test_every_dataclass_in_a_chat_is_read_as_one() -> None:
             assert NESTED.get(kind, {}).get(name) == next(iter(inner), None), f"Add {name} to NESTED."
 
 
-@pytest.mark.parametrize(
-    ("kind", "text", "kept"),
-    [
-        (
-            "saved",
-            "Handed in A1\nFor: Linus\nTime: 9:00\nReceipt: {}",
-            "Handed in A1\nTime: 9:00\nReceipt: {}",
-        ),
-        ("saved", "A1 ist abgegeben\nFür: Linus\nQuittung: {}", "A1 ist abgegeben\nQuittung: {}"),
-        ("notification", "Linus handed in A1\nReceipt: {}", "Receipt: {}"),
-    ],
-)
-def test_a_receipt_of_release_0_8_outlasts_an_erasure(
-    tmp_path: Path, kind: str, text: str, kept: str
-) -> None:
-    store, receipt = BotStore(tmp_path / "bot.db", "web"), short_receipt("S1", "a" * 64, 7, 1)
-    document = {"own": False, "kind": kind, "spans": [{"text": text.format(receipt)}]}
-    store.database.execute("INSERT INTO message VALUES (1, 'web', '1', 'ada', ?)", (json.dumps(document),))
-    for _erasure in range(2):
-        store.history.forget_classmates({}, 1.0)
-        assert [each.text for each in store.history.before("1", "ada", 9, 9)] == [kept.format(receipt)]
+def test_an_erasure_keeps_the_proof_of_a_reply_and_no_text_that_only_looks_like_one(tmp_path: Path) -> None:
+    history = BotStore(tmp_path / "bot.db", "web").history
+    receipt = f"Receipt: {short_receipt('S1', 'a' * 64, 7, 1)}"
+    spans = [{"text": f"Handed in A1\nFor: Linus\n{receipt}"}]
+    proof = {"receipt": receipt, "heading": ["Handed in A1"]}
+    history.put("1", Message(1, "ada", spans=spans, kind="saved", proofs=[proof]))
+    history.put("1", Message(2, "ada", spans=spans, kind="saved"))
+    history.forget_classmates({}, 1.0)
+    assert [each.text for each in history.before("1", "ada", 9, 9)] == [f"Handed in A1\n{receipt}"]
 
 
 def test_the_next_owner_of_a_user_name_keeps_no_reply_about_the_erased_one(tmp_path: Path) -> None:

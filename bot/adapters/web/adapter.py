@@ -540,6 +540,7 @@ class WebAdapter:
             place=asdict(reply.place) if reply.place else None,
             kind=next((kind for kind, applies in kinds.items() if applies), ""),
             takes_reply=bool(reply.on_reply),
+            proofs=drawing.proofs(reply),
             classmates=sorted(reply.delivery.classmates.union(turn.classmates if turn else ())),
             task=turn.step.stamp(reply) if turn and turn.step and answers_request else None,
         )

@@ -64,6 +64,10 @@ def buttons(reply: Reply) -> list[list[Json]]:
     ]
 
 
+def proofs(reply: Reply) -> list[Json]:
+    return [{"receipt": proof.receipt, "heading": list(proof.heading)} for proof in reply.proofs]
+
+
 def blocks(text: Text) -> list[Json]:
     """The blocks, and those of the kind "Text" for the spans between them. Nothing if it has only spans."""
     return _blocks(text) if any(isinstance(part, Block) for part in text.parts) else []

@@ -17,7 +17,6 @@ from bot.core.registry import Registry
 from bot.core.richtext import plain
 from bot.notifications.event_messages import rewritten
 from bot.state.history import Json, Message
-from bot.state.kept_receipts import receipt_in
 from bot.state.store import BotStore
 from protos import lms_pb2
 from protos.rules.topics import REPLACING_EVENTS
@@ -169,6 +168,7 @@ class Retractions:
             buttons=drawing.buttons(reply),
             classmates=sorted({*old.classmates, *reply.delivery.classmates}),
             sources=[{**each, "index": result.index} for each in sources.of_notification(reply)],
+            proofs=drawing.proofs(reply),
             is_revised=True,
         )
         self.timelines.replace(chat, new)
@@ -179,10 +179,10 @@ class Retractions:
         current = self.timelines.get(chat, old.id)
         if current is None or current.sources != old.sources:
             return
-        receipt = receipt_in(current.text, is_saved=False)
+        receipts = [proof["receipt"] for proof in current.proofs]
         note = _("This reply was removed, because its content has changed or is no longer available.")
         self._remove_quotes(chat, current)
-        self.timelines.replace(chat, _with_only(current, f"{note}\n{receipt}".strip()))
+        self.timelines.replace(chat, _with_only(current, "\n".join([note, *receipts])))
         self._of(chat).checked.pop(old.id, None)
 
     def _remove_quotes(self, chat: str, quoted: Message) -> None:

@@ -8,7 +8,7 @@ from bot.client import Assignment, Quiz, QuizAnswer, QuizQuestion, Submission
 from bot.commands.assignments import sent_earlier
 from bot.commands.quizzes import undecided_texts
 from bot.commands.routing import menu_button
-from bot.commands.submissions.submissions import essays_wait, grade_of
+from bot.commands.submissions.submissions import essays_wait, grade_of, receipt_line, with_proof
 from bot.content.quiz_formats.display import (
     explanation_lines,
     fill_in,
@@ -49,8 +49,9 @@ async def result_card(
     assignment: Assignment,
     quiz: Quiz,
     remarks: Sequence[Text | AnyText],
-    receipts: Sequence[AnyText] = (),
+    handed_in: Submission | None = None,
 ) -> Reply:
+    """Returns the result of an attempt, with the receipt if that has just been `handed_in`."""
     answers = {answer.question: answer for answer in (*quiz.drafts, *quiz.answers)}
     headline = assignment.label
     # An instructor may have changed it.
@@ -70,7 +71,9 @@ async def result_card(
         buttons.insert(0, button(_("Try again"), "quiz", assignment.id, f"question=1/{quiz.attempt}"))
     if quiz.open_question and not assignment.is_open:
         buttons.append(undecided_texts.again_button(quiz))
-    reply = card(headline, *remarks, Listing(reviewed), *hidden, *receipts, buttons=buttons)
+    reply = card(headline, *remarks, Listing(reviewed), *hidden, buttons=buttons)
+    if handed_in is not None:
+        reply = with_proof(reply.with_line(receipt_line(handed_in)), handed_in, headline)
     # Other chats still have the messages with the pictures.
     pictured = quiz.questions if quiz.right_answers and chat.incoming.draws_blocks else ()
     return replace(

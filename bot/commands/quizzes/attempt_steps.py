@@ -10,7 +10,6 @@ from bot.commands.quizzes import review
 from bot.commands.quizzes.answer_results import result_card
 from bot.commands.quizzes.next_reply import new_attempt, next_reply
 from bot.commands.quizzes.saving import ANSWERED, CLOSED
-from bot.commands.submissions.submissions import receipt_line
 from bot.core.i18n import _
 from bot.core.messages import Reply
 from bot.replies import as_saved
@@ -98,4 +97,4 @@ async def hand_in(chat: Chat, assignment: Assignment, attempt: int, revisions: S
         chat.request_id, NewQuizHandIn(assignment_id=assignment.id, attempt=attempt, revisions=revisions)
     )
     assignment, quiz = await chat.lms.get(Assignment, assignment.id), await own_quiz(chat, assignment.id)
-    return as_saved(await result_card(chat, assignment, quiz, [], [receipt_line(receipt.item)]), receipt)
+    return as_saved(await result_card(chat, assignment, quiz, [], receipt.item), receipt)

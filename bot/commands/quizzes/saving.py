@@ -17,7 +17,6 @@ from bot.commands.quizzes import (
 from bot.commands.quizzes.answer_results import answer_remark, result_card
 from bot.commands.quizzes.next_reply import next_reply
 from bot.commands.quizzes.question_message import drafts_card
-from bot.commands.submissions.submissions import receipt_line
 from bot.content.quiz_formats.display import (
     excerpt,
     heading,
@@ -172,8 +171,7 @@ async def _after_answer(
         after = place if quiz.kept_open else None
         return as_saved(await next_reply(chat, assignment, quiz, stored, after=after), receipt)
     assignment = await chat.lms.get(Assignment, assignment.id)
-    proof = [receipt_line(receipt.item)]
-    return as_saved(await result_card(chat, assignment, quiz, [], proof), receipt)
+    return as_saved(await result_card(chat, assignment, quiz, [], receipt.item), receipt)
 
 
 def _passed_on_card(assignment: Assignment, place: int) -> Reply:

@@ -14,7 +14,7 @@ from bot.core import phrases
 from bot.core.blocks import Listing, Row
 from bot.core.dates import Calendar
 from bot.core.i18n import _, ngettext
-from bot.core.messages import Button
+from bot.core.messages import Button, Proof
 from bot.core.richtext import Content, lines
 from bot.replies.grade_lines import open_work_button
 from documents.language.name_order import name_list
@@ -57,8 +57,9 @@ def submitted_by_staff(event: Event, submission: Submission, calendar: Calendar)
         name=submission.handed_in_by_name,
         assignment=phrases.item_label(submission.assignment_id),
     )
-    details = lines(when_handed_in(submission, calendar), receipt_line(submission))
-    return Notice(headline, details, open_work_button(submission, for_staff=False))
+    proof = Proof(receipt_line(submission))
+    details = lines(when_handed_in(submission, calendar), proof.receipt)
+    return Notice(headline, details, open_work_button(submission, for_staff=False), proofs=(proof,))
 
 
 @router.notification(Submission, lms.EVENT_KIND_SENT_TIME_ACCEPTED)

@@ -32,7 +32,7 @@ from bot.core.declarations.args import Arg, Option
 from bot.core.declarations.roles import MAY_EXTEND, MAY_RELEASE, STAFF, STUDENTS
 from bot.core.errors import ignoring
 from bot.core.i18n import N_, _, ngettext, percentage
-from bot.core.messages import Button, Reply, Role
+from bot.core.messages import Button, Proof, Reply, Role
 from bot.core.richtext import Content
 from bot.replies import (
     FILE_NUMBER,
@@ -367,8 +367,14 @@ async def _decide(chat: Chat, values: SubmissionsArgs) -> Reply:
 
 
 async def _open(chat: Chat, submission_id: str) -> Reply:
-    content = await submission_content(chat, await chat.lms.get(Submission, submission_id))
-    return item_card(content).at("submissions", submission_id)
+    submission = await chat.lms.get(Submission, submission_id)
+    reply = item_card(await submission_content(chat, submission)).at("submissions", submission_id)
+    return with_proof(reply, submission) if _shows_receipt(chat, submission) else reply
+
+
+def _shows_receipt(chat: Chat, submission: Submission) -> bool:
+    """Whether the reader gets the receipt. Submissions from before there were receipts have no hash."""
+    return bool(submission.sha256) and chat.role is not Role.INSTRUCTOR
 
 
 async def submission_content(chat: Chat, submission: Submission, *, with_work: bool = True) -> ItemContent:
@@ -383,7 +389,7 @@ async def submission_content(chat: Chat, submission: Submission, *, with_work: b
     further_facts = []
     if grade:
         further_facts.append(_grade_fact(grade, instructor))
-    if submission.sha256 and not instructor:  # Submissions from before there were receipts have no hash.
+    if _shows_receipt(chat, submission):
         further_facts.append(receipt_fact(submission))
     details = [
         *await circumstances(chat, submission, assignment, *further_facts),
@@ -695,3 +701,12 @@ def receipt_fact(submission: Submission) -> tuple[str, str]:
 
 def receipt_line(submission: Submission) -> str:
     return ": ".join(receipt_fact(submission))
+
+
+def with_proof(reply: Reply, submission: Submission, *heading: str) -> Reply:
+    """Notes that the reply shows the receipt. `heading` are those of its lines that a history keeps too."""
+    return replace(reply, proofs=(Proof(receipt_line(submission), heading),))
+
+
+def time_line(submission: Submission, calendar: Calendar) -> str:
+    return ": ".join((_("Time"), when_handed_in(submission, calendar)))

@@ -16,7 +16,7 @@ from bot.commands.submissions import arranging, router
 from bot.commands.submissions.content_warnings import content_warnings
 from bot.commands.submissions.named_assignment import named_assignment
 from bot.commands.submissions.next_attempt import next_attempt, open_assignment, takes_work
-from bot.commands.submissions.submissions import receipt_fact, when_handed_in
+from bot.commands.submissions.submissions import receipt_fact, time_line, when_handed_in, with_proof
 from bot.commands.submissions.work_upload import hand_in_work
 from bot.commands.teams.teams import member_names
 from bot.content.autograder.runs import receipt_lines
@@ -182,9 +182,10 @@ def receipt_card(chat: Chat, receipt: Receipt[Submission], title: str = "") -> R
     penalty = _("up to {percent} of the points", percent=percentage(submission.late_percent))
     parts = [phrases.file_line(file.name, file.size) for file in submission.files]
     parts += [phrases.file_line(_("text"), len(submission.text.encode()))] if submission.text else []
-    return saved_card(
+    headline = _receipt_headline(submission, label)
+    reply = saved_card(
         receipt,
-        _receipt_headline(submission, label),
+        headline,
         facts(
             (_("For"), member_names(submission.team)),
             (_("Time"), when_handed_in(submission, chat.calendar)),
@@ -197,6 +198,7 @@ def receipt_card(chat: Chat, receipt: Receipt[Submission], title: str = "") -> R
         *receipt_lines(receipt.test_run, chat.calendar),
         buttons=[menu_button("submissions"), menu_button("assignments")],
     )
+    return with_proof(reply, submission, headline, time_line(submission, chat.calendar))
 
 
 def _sent_at(chat: Chat, values: SubmitArgs) -> datetime | None:

@@ -12,7 +12,13 @@ from bot.client import Access, NewStaffSubmission
 from bot.commands.assignments.assignments import CHOSEN_ASSIGNMENT, find_changeable
 from bot.commands.assignments.extensions import STUDENT
 from bot.commands.submissions import router
-from bot.commands.submissions.submissions import receipt_fact, student_names_of, when_handed_in
+from bot.commands.submissions.submissions import (
+    receipt_fact,
+    student_names_of,
+    time_line,
+    when_handed_in,
+    with_proof,
+)
 from bot.content.files.office_pages import convert_if_idle
 from bot.content.files.photos import describe_files, ready_work
 from bot.content.files.unreadable_pictures import unreadable_pictures, unreadable_warning
@@ -163,13 +169,14 @@ async def submit_for(chat: Chat, values: SubmitForArgs) -> Reply:
     )
     submission = receipt.item
     convert_if_idle(chat, submission)
-    return saved_card(
+    headline = _(
+        "Handed in {assignment}, attempt {attempt}",
+        assignment=phrases.item_label(submission.assignment_id),
+        attempt=submission.attempt,
+    )
+    reply = saved_card(
         receipt,
-        _(
-            "Handed in {assignment}, attempt {attempt}",
-            assignment=phrases.item_label(submission.assignment_id),
-            attempt=submission.attempt,
-        ),
+        headline,
         facts(
             (_("For"), student_names_of(submission)),
             (_("Time"), when_handed_in(submission, chat.calendar)),
@@ -178,3 +185,4 @@ async def submit_for(chat: Chat, values: SubmitForArgs) -> Reply:
         ),
         buttons=[open_work_button(submission, for_staff=True)],
     )
+    return with_proof(reply, submission, headline, time_line(submission, chat.calendar))

@@ -214,5 +214,6 @@ def _joined(replies: Sequence[Reply]) -> Reply:
         tuple(file for reply in replies for file in reply.files),
         saved=any(reply.saved for reply in replies),
         entry=max(reply.entry for reply in replies),
+        proofs=tuple(proof for reply in replies for proof in reply.proofs),
         transient=any(reply.transient for reply in replies),
     ).keeping_buttons(lambda button: button.data in common)

@@ -18,7 +18,7 @@ from typing import Final
 
 from bot.state.migrations import tables
 from bot.state.migrations.chats import convert_chats
-from bot.state.migrations.messages import convert_quiz_pages
+from bot.state.migrations.messages import convert_quiz_pages, note_proofs
 
 type Change = str | Callable[[sqlite3.Connection], None]
 """SQL statements, or a function that converts documents."""
@@ -37,6 +37,7 @@ STEPS: Final[Mapping[int, Sequence[Change]]] = {
         tables.LONG_BUTTONS,
         convert_chats,
         convert_quiz_pages,
+        note_proofs,
     ],
 }
 """By the version to which they lead."""

@@ -1,6 +1,7 @@
 """Converts the stored messages of the web chat for version 13."""
 
 import json
+import re
 import sqlite3
 from typing import Final
 
@@ -9,6 +10,12 @@ SELECT DISTINCT message.id FROM message, json_each(document, '$.blocks') AS bloc
 WHERE instr(document, 'QuizPage') AND json_extract(block.value, '$.kind') = 'QuizPage'
     AND json_extract(block.value, '$.version') IS NULL
 """
+_WITH_RECEIPTS: Final = """
+SELECT id FROM message
+WHERE (instr(document, 'Receipt') OR instr(document, 'Quittung')) AND NOT json_extract(document, '$.own')
+"""
+_RECEIPT_LINE: Final = re.compile(r"^(?:Receipt|Quittung): S\d+-\d+-\d+-[0-9a-f]{16}$", re.MULTILINE)
+_TIME_LINE: Final = re.compile(r"^(?:Time|Zeit): .*", re.MULTILINE)
 
 
 def convert_quiz_pages(database: sqlite3.Connection) -> None:
@@ -21,4 +28,20 @@ def convert_quiz_pages(database: sqlite3.Connection) -> None:
                 page["version"] = int(question["call"].rpartition("/")[2])
                 question["pictures"] = []
         document = json.dumps(message, separators=(",", ":"))
+        database.execute("UPDATE message SET document = ? WHERE id = ?", (document, number))
+
+
+def note_proofs(database: sqlite3.Connection) -> None:
+    """Finds the receipts of hand-ins, which earlier releases had only in the text of a reply."""
+    for (number,) in database.execute(_WITH_RECEIPTS).fetchall():
+        (stored,) = database.execute("SELECT document FROM message WHERE id = ?", (number,)).fetchone()
+        message = json.loads(stored)
+        text = "".join(span["text"] for span in message["spans"])
+        proofs = [{"receipt": line, "heading": []} for line in _RECEIPT_LINE.findall(text)]
+        if not proofs:
+            continue
+        # Only the reply to the hand-in itself is "saved". The headline of any other can name a teammate.
+        if message.get("kind") == "saved":
+            proofs[0]["heading"] = [text.partition("\n")[0], *_TIME_LINE.findall(text)]
+        document = json.dumps(message | {"proofs": proofs}, separators=(",", ":"))
         database.execute("UPDATE message SET document = ? WHERE id = ?", (document, number))
