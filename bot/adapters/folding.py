@@ -2,7 +2,6 @@
 
 from collections.abc import Iterable, Sequence
 
-from bot.adapters.local import is_notification
 from bot.core.dispatch.progress import works_once
 from bot.core.messages import UNDO, Button, Reply, Weight
 
@@ -12,7 +11,7 @@ SHOWN = 3
 def action_rows(reply: Reply) -> list[list[Button]]:
     """The buttons that only offer something to do next. A notification has none, because it may be read after
     a restart, when hidden buttons are lost. Nor has a lasting question, whose buttons are its answers."""
-    if is_notification(reply) or reply.next_message:
+    if reply.is_notification or reply.next_message:
         return []
     return [actions for row in reply.buttons if (actions := list(filter(_is_action, row)))]
 

@@ -18,7 +18,6 @@ from bot.adapters.transcript import Press, ReplyTo
 from bot.core.files.file_content import content_at
 from bot.core.i18n import _
 from bot.core.messages import (
-    NOTIFICATION_MARK,
     UNDO,
     Awaited,
     Button,
@@ -94,7 +93,7 @@ def safe_name(name: str) -> str:
 def numbered_buttons(reply: Reply) -> list[Button]:
     """Undo has no number, so that a surplus answer of a script does not undo its work."""
     buttons = [each for row in reply.buttons for each in row if not each.data.startswith(f"{UNDO}:")]
-    return [] if is_notification(reply) else buttons
+    return [] if reply.is_notification else buttons
 
 
 def is_release(button: Button) -> bool:
@@ -124,7 +123,7 @@ class RecentMessages:
 
     def add(self, message: str, reply: Reply) -> None:
         buttons = [button for row in reply.buttons for button in row]
-        if not is_notification(reply):
+        if not reply.is_notification:
             numbered = numbered_buttons(reply)
             self._numbered = numbered or self._numbered
             self._choices = [] if reply.awaits is Awaited.TEXT else numbered
@@ -224,7 +223,3 @@ def show_in_terminal(progress: str) -> None:
     if terminal and terminal.isatty():
         line = "".join(filter(str.isprintable, progress))[1 - shutil.get_terminal_size().columns :]
         print(f"\x1b[K{line}", end="\r", file=terminal, flush=True)
-
-
-def is_notification(reply: Reply) -> bool:
-    return reply.text.plain.startswith(NOTIFICATION_MARK)

@@ -573,6 +573,8 @@ class Reply:
     """One for each hand-in whose receipt the text has."""
     is_receipt: bool = True
     """With `saved`, a page ticks the first line. Above an answer, the tick would say that it is right."""
+    is_notification: bool = False
+    """The user has not asked for it. `bot.replies.notices.notification_card` makes these."""
     notice: bool = False
     """A short answer to a button press. Telegram shows it at the button, not as a message."""
     is_summary: bool = False

@@ -17,8 +17,9 @@ from bot.commands.routing import menu_button
 from bot.core.chat_state import Session, using_locale
 from bot.core.dates import Calendar
 from bot.core.i18n import N_, _
-from bot.core.messages import NOTIFICATION_MARK, ChatGone, Notifications, Reply, Role
-from bot.core.richtext import bold, join, lines
+from bot.core.messages import ChatGone, Notifications, Reply, Role
+from bot.core.richtext import lines
+from bot.replies.notices import notification_card
 from bot.state.store import BotStore
 from protos import problems
 from protos.lms_pb2 import Problem
@@ -155,8 +156,8 @@ def alert(begun: Sequence[Problem], ended: Sequence[Problem], survey: Survey) ->
     if ended:
         endings = sentences((each.subject, _ending(each, survey)) for each in ended)
         sections.append((_("Resolved on the course servers"), endings))
-    shown = (lines(join((f"{NOTIFICATION_MARK} ", bold(title))), *body) for title, body in sections)
-    return Reply(lines(*shown), ((menu_button("status"),),))
+    shown = (notification_card(title, *body).text for title, body in sections)
+    return Reply(lines(*shown), ((menu_button("status"),),), is_notification=True)
 
 
 def _ending(problem: Problem, survey: Survey) -> str:

@@ -15,8 +15,9 @@ from bot.commands.submissions.notifications import many_received
 from bot.core.chat_state import Session
 from bot.core.dates import Calendar
 from bot.core.i18n import ngettext
-from bot.core.messages import AMBIGUOUS, NOTIFICATION_MARK, Button, Delivery, LineBelow, Reply, Role, Weight
-from bot.core.richtext import Span, Text, bold, join, lines, plain
+from bot.core.messages import AMBIGUOUS, Button, Delivery, LineBelow, Reply, Role, Weight
+from bot.core.richtext import join, plain
+from bot.replies.notices import notification_card, without_bell
 from protos import lms_pb2
 from protos.rules.topics import TOPIC_OF_EVENT
 
@@ -92,13 +93,11 @@ async def rewritten(
 
 
 def as_message(notice: Notice) -> Reply:
-    title = join((f"{NOTIFICATION_MARK} ", bold(notice.headline)))
     details = plain(notice.details) if isinstance(notice.details, str) else notice.details
     buttons = ((notice.buttons,),) if isinstance(notice.buttons, Button) else notice.buttons
-    text = lines(title, details) if details.plain else title
-    return Reply(
-        text,
-        buttons,
+    below = [details] if details.plain else []
+    return replace(
+        notification_card(notice.headline, *below, buttons=buttons),
         on_reply=notice.on_reply,
         unfinished=notice.unfinished,
         proofs=notice.proofs,
@@ -145,20 +144,14 @@ def may_be_outdated(event: Event) -> bool:
 def digest(messages: Sequence[Reply]) -> Reply:
     """One message for all of them, with the first buttons. A reply to it is only possible if it has one
     question."""
-    count = ngettext("{count} notification", "{count} notifications", len(messages))
-    title = join((f"{NOTIFICATION_MARK} ", bold(count)))
-    texts = [_without_mark(each.text) for each in messages]
     rows = list(dict.fromkeys(row for each in messages for row in each.buttons))
+    count = ngettext("{count} notification", "{count} notifications", len(messages))
+    title = notification_card(count, buttons=tuple(rows[:DIGEST_BUTTONS_MAX]))
     on_replies = {each.on_reply for each in messages if each.on_reply}
     on_reply = on_replies.pop() if len(on_replies) == 1 else AMBIGUOUS
-    reply = Reply(join((title, *texts), "\n\n"), tuple(rows[:DIGEST_BUTTONS_MAX]), on_reply=on_reply)
+    reply = replace(title, text=join((title.text, *map(without_bell, messages)), "\n\n"), on_reply=on_reply)
     classmates = frozenset(name for each in messages for name in each.delivery.classmates)
     proofs = tuple(proof for message in messages for proof in message.proofs)
     reply = replace(reply, proofs=proofs, delivery=Delivery(classmates=classmates))
     # None of several notifications is the next step.
     return reply.changing_buttons(lambda each: replace(each, weight=Weight.PLAIN))
-
-
-def _without_mark(text: Text) -> Text:
-    mark = text.spans[0]
-    return Text((Span(mark.text.removeprefix(f"{NOTIFICATION_MARK} "), mark.style), *text.parts[1:]))

@@ -53,7 +53,7 @@ async def add_short_answers(
             if reply.text != shown.text and adapter.capabilities.edits and len(messages) == 1:
                 await adapter.edit(chat, messages[0], replace(reply, delivery=Delivery(finishes=True)))
             elif reply.brief:
-                for message in await notifications.send(chat, Reply(reply.brief)):
+                for message in await notifications.send(chat, Reply(reply.brief, is_notification=True)):
                     store.keep_on_reply(chat, message, ASKS_ON)
         except Refused as refusal:
             log.info("a chat gets no short answer", chat=chat, why=str(refusal))

@@ -15,10 +15,11 @@ from bot.core.chat_state import Session, Settings, using_locale
 from bot.core.context import using
 from bot.core.dates import Calendar, elapsed
 from bot.core.i18n import _, ngettext
-from bot.core.messages import NOTIFICATION_MARK, ChatGone, Notifications, Reply, Role
+from bot.core.messages import ChatGone, Notifications, Reply, Role
 from bot.core.phrases import and_more
 from bot.core.references import resolved
-from bot.core.richtext import bold, join, lines
+from bot.replies import in_rows
+from bot.replies.notices import notification_card
 from bot.state.store import BotStore
 from protos.shared.logs import Logger
 
@@ -93,11 +94,11 @@ def overview(assignments: Sequence[Assignment], role: Role, calendar: Calendar) 
     headline = ngettext(
         "{count} assignment is due this week", "{count} assignments are due this week", len(due)
     )
-    title = join((f"{NOTIFICATION_MARK} ", bold(headline if due else _("Nothing is due this week"))))
+    title = headline if due else _("Nothing is due this week")
     shown = [_row(each, role, calendar) for each in due[:ASSIGNMENTS_MAX]]
     buttons = [*(open_button(each) for each in due[:ASSIGNMENTS_MAX]), menu_button("assignments")]
-    text = lines(title, Listing(shown), *and_more(len(due) - len(shown)))
-    return resolved(Reply(text, tuple((button,) for button in buttons)))
+    more = and_more(len(due) - len(shown))
+    return resolved(notification_card(title, Listing(shown), *more, buttons=in_rows(buttons)))
 
 
 def _row(assignment: Assignment, role: Role, calendar: Calendar) -> Row:

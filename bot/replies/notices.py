@@ -4,11 +4,24 @@ from collections.abc import Callable, Sequence
 from datetime import datetime
 
 from bot.client import Event, TextEdit
-from bot.core.messages import Button
+from bot.core.messages import NOTIFICATION_MARK, Button, Reply
 from bot.core.phrases import cut, open_item
-from bot.core.richtext import Text, quote
+from bot.core.richtext import Content, Text, bold, lines, plain, quote
 
 EXCERPT_CHARACTERS_MAX = 300
+_BELL = plain(f"{NOTIFICATION_MARK} ")
+
+
+def notification_card(
+    headline: str, *details: Content, buttons: tuple[tuple[Button, ...], ...] = ()
+) -> Reply:
+    """Returns a message that the user has not asked for. It begins with a bell."""
+    return Reply(lines(_BELL + bold(headline), *details), buttons, is_notification=True)
+
+
+def without_bell(notification: Reply) -> Text:
+    """Returns its text as a part of a digest."""
+    return notification.text.replace(_BELL, Text())
 
 
 def of_event[T](event: Event, messages: Sequence[T], when: Callable[[T], datetime | None]) -> T | None:

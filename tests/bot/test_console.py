@@ -13,6 +13,7 @@ from bot.adapters.console.output import render, wrap
 from bot.core.i18n import using_language
 from bot.core.messages import Awaited, Button, Incoming, OutgoingFile, Reply, StreamedReply
 from bot.core.richtext import Text, bold, plain
+from bot.replies.notices import notification_card
 from tests.bot.consoles import LOGIN, Terminal
 from tests.waiting import eventually
 
@@ -110,7 +111,7 @@ async def test_one_file_that_cannot_be_read_keeps_back_the_others(terminal: Term
 async def test_a_message_of_the_bot_is_replied_to(terminal: Terminal) -> None:
     lines = b':reply "Q3" Because.\n:reply Yes.\n:reply "Q9" No.\n'
     adapter = terminal.adapter(PipedLines(io.BytesIO(lines)))
-    ids = [await adapter.send("me", Reply(plain(f"🔔 Otter asks Q{number}"))) for number in (3, 4)]
+    ids = [await adapter.send("me", notification_card(f"Otter asks Q{number}")) for number in (3, 4)]
     heard: list[Incoming] = []
 
     async def handle(incoming: Incoming) -> None:
@@ -267,14 +268,14 @@ async def test_when_nobody_reads_the_replies_no_more_lines_are_said(terminal: Te
 
 async def test_what_is_said_in_another_chat_is_marked(terminal: Terminal) -> None:
     adapter = terminal.adapter(PipedLines(io.BytesIO()))
-    await adapter.send("bo", Reply(plain("🔔 News")))
+    await adapter.send("bo", notification_card("News"))
     assert terminal.output.getvalue() == "(bo) 🔔 News\n"
 
 
 async def test_a_notice_does_not_change_what_a_number_presses(terminal: Terminal) -> None:
     adapter = terminal.adapter(PipedLines(io.BytesIO(b":press 1\n:press Open M1\n")))
     await adapter.send("me", Reply(plain("Sure?"), ((Button("Confirm", "confirm"),),)))
-    await adapter.send("me", Reply(plain("🔔 News"), ((Button("Open M1", "materials:M1"),),)))
+    await adapter.send("me", notification_card("News", buttons=((Button("Open M1", "materials:M1"),),)))
     assert terminal.output.getvalue() == "Sure?\n  [1] Confirm\n🔔 News\n  [Open M1]\n"
     pressed: list[str] = []
 
@@ -346,9 +347,9 @@ async def test_a_person_sees_a_reply_grow(
 
 async def test_a_person_is_told_once_how_to_press_a_button_of_a_notice(terminal: Terminal) -> None:
     adapter = terminal.adapter(Person())
-    poll = Reply(plain("🔔 Poll"), ((Button("a", "vote:1"),),))
+    poll = notification_card("Poll", buttons=((Button("a", "vote:1"),),))
     await adapter.send("bo", poll)
-    await adapter.send("me", Reply(plain("🔔 News")))
+    await adapter.send("me", notification_card("News"))
     await adapter.send("me", Reply(plain("Sure?"), poll.buttons))
     assert ":press" not in terminal.output.getvalue()
     await adapter.send("me", poll)

@@ -10,6 +10,7 @@ import pytest
 from bot.adapters.console.input import PipedLines
 from bot.core.messages import Button, OutgoingFile, Reply
 from bot.core.richtext import bold, join, plain
+from bot.replies.notices import notification_card
 from tests.bot.consoles import LOGIN, Terminal
 
 
@@ -84,7 +85,9 @@ async def test_a_reply_has_all_that_a_person_would_see(terminal: Terminal) -> No
 
 
 async def test_a_notice_says_so_and_its_buttons_have_no_number(terminal: Terminal) -> None:
-    (document,) = await shown(terminal, Reply(plain("🔔 News"), ((Button("Open M1", "materials:M1"),),)))
+    (document,) = await shown(
+        terminal, notification_card("News", buttons=((Button("Open M1", "materials:M1"),),))
+    )
     assert document["notice"]
     assert document["buttons"][0]["number"] is None
 

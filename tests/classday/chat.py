@@ -8,7 +8,6 @@ from itertools import count
 from pathlib import Path
 from zoneinfo import ZoneInfo
 
-from bot.adapters.local import is_notification
 from bot.app import Classroom, run_adapter
 from bot.client import LmsClient
 from bot.commands.registry import build_registry
@@ -71,7 +70,7 @@ class RecordingAdapter:
             self.is_running.clear()
 
     async def send(self, chat: str, reply: Reply) -> tuple[str, ...]:
-        (self.notifications if is_notification(reply) else self.replies)[chat].append(reply)
+        (self.notifications if reply.is_notification else self.replies)[chat].append(reply)
         return (str(next(self._ids)),)
 
     async def edit(self, chat: str, message: str, reply: Reply) -> tuple[str, ...]:

@@ -20,7 +20,6 @@ from zoneinfo import ZoneInfo
 
 from bot.adapters import transcript
 from bot.adapters.console.output import render
-from bot.adapters.local import is_notification
 from bot.adapters.transcript import Expect, Step
 from bot.adapters.transcript_player import ScriptAdapter, Transcript, TranscriptFailed
 from bot.commands.registry import build_registry
@@ -220,7 +219,7 @@ class Recorder(ScriptAdapter):
                 raise TranscriptFailed(f"unknown action: {action}")
 
     async def send(self, chat: str, reply: Reply) -> tuple[str, ...]:
-        if is_notification(reply):
+        if reply.is_notification:
             self._notifications[chat].append(reply)
         else:
             self._add_reply(reply)

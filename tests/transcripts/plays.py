@@ -10,7 +10,6 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from bot.adapters.local import is_notification
 from bot.adapters.transcript import Do, Expect, Say, Step
 from bot.adapters.transcript_player import Acts, ScriptAdapter, Transcript
 from bot.app import Classroom, run_adapter
@@ -153,7 +152,7 @@ class _NotingAdapter(ScriptAdapter):
         command, repeats = self._heard.get(chat, ("", False))
         shown = reply.text.plain
         self._outcomes.replies.append(shown)
-        is_reply = not is_notification(reply)
+        is_reply = not reply.is_notification
         self._outcomes.with_ids += shown_ids(reply, command if is_reply else "", self._typed.get(chat, ""))
         if reply.refused:
             self._outcomes.failed[command] += 1

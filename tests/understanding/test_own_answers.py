@@ -8,14 +8,13 @@ from pathlib import Path
 import pytest
 
 import bot
-from bot.core.messages import NOTIFICATION_MARK, Reply
-from bot.core.richtext import plain
 from bot.core.turn.conversation import ChatConversation
+from bot.replies.notices import notification_card
 from tests.understanding.course import NOW, Course
 
 pytestmark = pytest.mark.slow
 
-NEWS = Reply(plain(f"{NOTIFICATION_MARK} Bilal asks: may I hand in a scan?"))
+NEWS = notification_card("Bilal asks: may I hand in a scan?")
 USE = "Use the forwarded text"
 
 

@@ -13,7 +13,7 @@ from typing import Any, TextIO
 from prompt_toolkit.utils import get_cwidth
 
 from bot.adapters.folding import folded_buttons
-from bot.adapters.local import is_notification, is_release, numbered_buttons
+from bot.adapters.local import is_release, numbered_buttons
 from bot.core.i18n import _
 from bot.core.messages import Awaited, ChatGone, OutgoingFile, Reply
 from bot.core.phrases import format_size
@@ -106,7 +106,7 @@ class JsonPrinter:
                 "source": "bot",
                 "chat": printed.chat,
                 "message": printed.message,
-                "notice": is_notification(reply),
+                "notice": reply.is_notification,
                 "text": reply.text.plain,
                 "spans": [*map(_json_span, reply.text.spans)],
                 "buttons": [

@@ -7,7 +7,6 @@ from dataclasses import dataclass, replace
 
 from cachetools import LRUCache
 
-from bot.adapters.local import is_notification
 from bot.adapters.telegram.pressed_button import PressedButton
 from bot.adapters.telegram.rate_limits import RateLimiter
 from bot.adapters.telegram.shown_messages import ShownMessages
@@ -45,7 +44,7 @@ class LastReplies:
         last = self._last.get(chat, _Last())
         self.keep_in_place(chat)
         # A refusal is read beside the step. The others cannot be edits, or must be noticed as new.
-        if reply.refused or reply.files or reply.poll or reply.next_message or is_notification(reply):
+        if reply.refused or reply.files or reply.poll or reply.next_message or reply.is_notification:
             return ""
         if pressed is None or pressed.message != last.message or pressed.seconds > WATCHING_SECONDS:
             return ""
@@ -55,7 +54,7 @@ class LastReplies:
         self, chat: str, reply: Reply, messages: tuple[str, ...], pressed: PressedButton | None
     ) -> None:
         """The reply was sent as `messages`. Removes the actions that it has made needless."""
-        if int(chat) < 0 or not messages or is_notification(reply):
+        if int(chat) < 0 or not messages or reply.is_notification:
             return
         before = self._last.get(chat, _Last()).message
         self._last[chat] = _Last(messages[-1], _replaced_after(reply) if len(messages) == 1 else ())

@@ -6,7 +6,6 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from urllib.parse import urlencode, urlsplit
 
-from bot.adapters.local import is_notification
 from bot.core.i18n import _
 from bot.core.messages import MINI_APP_PATH, Button, Opens, Reply, Role
 from protos.rules.mini_app import bot_label
@@ -56,7 +55,7 @@ def _targets(reply: Reply) -> Iterator[tuple[str, str]]:
     elif document and document.item.startswith("M"):
         spot = f"p{document.page}" if document.page > 1 else "read"
         yield _("Open in the reader"), f"materials/{document.item}/{spot}"
-    elif thread := _only_thread([place, reply.on_reply, *(presses if is_notification(reply) else ())]):
+    elif thread := _only_thread([place, reply.on_reply, *(presses if reply.is_notification else ())]):
         yield _("Open the thread in the app"), f"questions/{thread}"
     elif reply.place and not (reply.place.words or reply.place.conditions):
         yield _("Open in the app"), place

@@ -11,7 +11,6 @@ from functools import partial
 from itertools import takewhile
 from typing import Any
 
-from bot.adapters.local import is_notification
 from bot.adapters.web import drawing, forms, sources, tasks
 from bot.adapters.web.arrivals import Arrivals
 from bot.adapters.web.browsers import ADAPTER, Browsers
@@ -524,11 +523,11 @@ class WebAdapter:
             chat, self.store.username(chat) if reply.delivery.reader is None else reply.delivery.reader
         )
         kinds = {
-            "notification": is_notification(reply),
+            "notification": reply.is_notification,
             "refusal": reply.refused,
             "saved": reply.saved and reply.is_receipt,
         }
-        answers_request = not (is_notification(reply) or reply.is_about_earlier)
+        answers_request = not (reply.is_notification or reply.is_about_earlier)
         message = Message(
             0,
             reader,

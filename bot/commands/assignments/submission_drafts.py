@@ -14,11 +14,11 @@ from bot.core.blocks import facts
 from bot.core.chat_state import Dialog
 from bot.core.dates import Calendar
 from bot.core.i18n import _
-from bot.core.messages import NOTIFICATION_MARK, Button, Reply
-from bot.core.richtext import bold, join, lines
+from bot.core.messages import Button, Reply
 from bot.core.turn.dialog_steps import claimed_times
 from bot.replies import button
 from bot.replies.drafts import assignment_of, contents, delete_button, draft_line
+from bot.replies.notices import notification_card
 
 REMIND_AHEAD = timedelta(hours=3)
 SHORT_NOTICE = timedelta(minutes=30)
@@ -90,8 +90,8 @@ def remind_at(due: datetime, changed_at: datetime, zone: ZoneInfo) -> datetime:
 def reminder(draft: Dialog, assignment: Assignment, due: datetime, calendar: Calendar) -> Reply:
     headline = _("You have not handed in your draft for {assignment}", assignment=assignment.title)
     details = facts((_("Draft"), contents(draft)), (_("Due"), calendar.due(due)))
-    text = lines(join((f"{NOTIFICATION_MARK} ", bold(headline))), details)
-    return Reply(text, ((button(_("Hand in"), COMMAND, assignment.id).primary,),))
+    hand_in = button(_("Hand in"), COMMAND, assignment.id).primary
+    return notification_card(headline, details, buttons=((hand_in,),))
 
 
 def drafts_to_remind(drafts: Sequence[Dialog], username: str) -> list[Dialog]:

@@ -14,6 +14,7 @@ from bot.core.blocks import Listing, Row
 from bot.core.messages import Button, Delivery, Incoming, Reply
 from bot.core.richtext import plain
 from bot.replies import button, card, pager_buttons
+from bot.replies.notices import notification_card
 from tests.bot.telegram.people import Person
 from tests.bot.telegram.protocol import BotMessage, flood
 from tests.bot.telegram.running import Listener, adapter_for, running
@@ -63,7 +64,7 @@ async def test_only_plain_actions_are_hidden(listener: Listener, ada: Person) ->
 
 @pytest.mark.parametrize(
     "reply",
-    [card("Essay", buttons=ACTIONS[:4]), replace(ESSAY, text=plain("🔔 News")), ESSAY.answered_by("quiz:A1")],
+    [card("Essay", buttons=ACTIONS[:4]), replace(ESSAY, is_notification=True), ESSAY.answered_by("quiz:A1")],
     ids=["four actions", "notification", "lasting question"],
 )
 async def test_these_replies_show_all_buttons(listener: Listener, ada: Person, reply: Reply) -> None:
@@ -106,7 +107,7 @@ async def test_more_outlasts_many_notifications(
     listener = Listener(adapter_for(server, tmp_path))
     async with running(listener.adapter.run(listener.handle), server):
         message = await show(listener, ada, ESSAY)
-        await show(listener, ada, card("🔔 News"))
+        await show(listener, ada, notification_card("News"))
         await ada.unfold(message)
     assert message.labels == LABELS
 
@@ -122,7 +123,7 @@ async def test_a_finished_reply_stays_unfolded(listener: Listener, ada: Person) 
 async def test_the_next_reply_removes_shortcuts_and_what_it_repeats(
     server: BotApiServer, listener: Listener, ada: Person
 ) -> None:
-    news = await show(listener, ada, card("🔔 News", buttons=[button("Grades", "grades")]))
+    news = await show(listener, ada, notification_card("News", buttons=((button("Grades", "grades"),),)))
     message = await show(listener, ada, card("Essay", buttons=[*ACTIONS[:2], button("Help", "help")]))
     await show(listener, ada, card("Next", buttons=ACTIONS[:1]))
     await server.until(lambda: message.labels_now == ["Change"])

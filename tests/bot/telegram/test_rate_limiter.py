@@ -10,6 +10,7 @@ import pytest_asyncio
 from bot.adapters.telegram import rate_limits
 from bot.core.messages import OutgoingFile, Reply, Role
 from bot.core.richtext import plain
+from bot.replies.notices import notification_card
 from tests.bot.telegram import flood as flood_control
 from tests.bot.telegram.flood import CHAT_AT_ONCE, EVERYWHERE_MAX, GROUP_MAX, FloodControl
 from tests.bot.telegram.people import Person
@@ -46,7 +47,7 @@ async def test_a_notice_to_a_hundred_chats_breaks_no_limit(
     speaker: Listener, server: BotApiServer, strict: FloodControl
 ) -> None:
     chats = range(3001, 3001 + CHATS)
-    await asyncio.gather(*(speaker.adapter.send(str(chat), Reply(plain("🔔 Released"))) for chat in chats))
+    await asyncio.gather(*(speaker.adapter.send(str(chat), notification_card("Released")) for chat in chats))
     assert sorted(message.chat for message in server.said) == list(chats)
     assert strict.violations == 0
     assert 0 < strict.most_in_a_second <= EVERYWHERE_MAX
@@ -55,7 +56,7 @@ async def test_a_notice_to_a_hundred_chats_breaks_no_limit(
 async def test_a_reply_goes_before_the_notifications_that_wait(
     speaker: Listener, server: BotApiServer, strict: FloodControl, ada: Person
 ) -> None:
-    notify = Reply(plain("🔔 Released"))
+    notify = notification_card("Released")
     sending = [asyncio.create_task(speaker.adapter.send(str(chat), notify)) for chat in range(3001, 5001)]
     await server.until(lambda: server.said)
     ada.say("hello")

@@ -7,6 +7,7 @@ import pytest
 from bot.adapters.telegram import update_handler
 from bot.core.messages import Awaited, Incoming, Mark, Reply
 from bot.core.richtext import plain
+from bot.replies.notices import notification_card
 from tests.bot.telegram.people import Person
 from tests.bot.telegram.protocol import Json, Refusal, flood
 from tests.bot.telegram.running import Listener
@@ -94,12 +95,12 @@ async def test_nothing_is_shown_on_a_password(
             await taken.wait()
             await listener.adapter.send(incoming.chat, Reply(plain("Welcome"), saved=False))
 
-    await listener.adapter.send(str(ada.chat), Reply(plain("🔔 A notice")))
+    await listener.adapter.send(str(ada.chat), notification_card("A notice"))
     listener.answer = answer
     ada.say("login")
     await ada.hears("Password?")
     # A notice meanwhile does not make the next message any less of a secret.
-    await listener.adapter.send(str(ada.chat), Reply(plain("🔔 Another")))
+    await listener.adapter.send(str(ada.chat), notification_card("Another"))
     password = ada.say("correct horse")
     await typed.wait()
     await server.until(lambda: server.called("sendChatAction"))
