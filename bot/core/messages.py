@@ -7,7 +7,7 @@ from enum import Enum
 from typing import TYPE_CHECKING, Protocol
 
 from bot.core.i18n import _, megabytes
-from bot.core.richtext import Text, lines, rewritten
+from bot.core.richtext import Text, Verbatim, lines, rewritten
 from documents.language.typed_text import ends_with_question_mark, has_traceback
 
 if TYPE_CHECKING:  # the wheel's build imports this module, and has no gRPC
@@ -312,6 +312,18 @@ class Weight(Enum):
 
 
 @dataclass(frozen=True, slots=True)
+class Subject(Verbatim):
+    """What a button is about. The user's next message can refer to it, as in "give her until Friday"."""
+
+    items: tuple[str, ...] = ()
+    """Their ids."""
+    people: tuple[str, ...] = ()
+    """Their usernames."""
+    task: str | None = None
+    """Of an answer to "Which assignment?" or "Which task?": the task of the first item; empty for any."""
+
+
+@dataclass(frozen=True, slots=True)
 class Button:
     label: str
     data: str
@@ -325,6 +337,11 @@ class Button:
     is_choice: bool = field(default=False, compare=False)
     """One of a set that is of no use in part: the answers to a question, or the rows and pages of a list. A
     channel may put other buttons behind one more, except the first few and the primary one."""
+    subject: Subject = field(default=Subject(), compare=False)
+
+    def about(self, *usernames: str) -> Button:
+        """Notes the people for whom the button starts its command."""
+        return replace(self, subject=replace(self.subject, people=usernames))
 
     @property
     def as_choice(self) -> Button:
@@ -599,6 +616,8 @@ class Reply:
     next_message: str | None = None
     """The call of the chat's lasting question, in the form of `on_reply`. "" ends that question, and None
     keeps it. Commands set it with `answered_by` and `ending_question`."""
+    items: tuple[str, ...] = ()
+    """The ids of what it is about, if neither its text nor its buttons name them. "It" can mean these."""
     on_files: str = ""
     """The command that gets the files of a person's next message, as button data."""
 
@@ -637,6 +656,9 @@ class Reply:
         """Makes this the chat's lasting question, which ends an open dialog. A plain line becomes the last
         argument of `call`. So does a reply to this message, unless `on_reply` is another call."""
         return replace(self, next_message=call, on_reply=on_reply or call, awaits=awaits)
+
+    def on_items(self, *item_ids: str) -> Reply:
+        return replace(self, items=item_ids)
 
     def ending_question(self) -> Reply:
         """Ends the chat's lasting question, so that the next line is a new message."""

@@ -32,9 +32,13 @@ _LEVELS = [re.compile(_INNERMOST.format(letters=letters), re.DOTALL) for letters
 def reference(item_id: str, title: str = "") -> str:
     """A placeholder for an item's title. A missing title is read from the classroom before the reply is sent.
     A word that is no id of an item, such as a user name, stands for itself."""
-    if not _ID.fullmatch(item_id):
+    if not is_item_id(item_id):
         return title or item_id
     return f"{_OPEN}{item_id}:{title}{_CLOSE}"
+
+
+def is_item_id(word: str) -> bool:
+    return _ID.fullmatch(word) is not None
 
 
 def has_references(text: str) -> bool:

@@ -38,8 +38,10 @@ from bot.core.messages import (
     Reply,
     Role,
     StoredFile,
+    Subject,
 )
 from bot.core.previews.rehearsal import REHEARSING
+from bot.core.references import is_item_id
 from bot.core.richtext import Content, bold, lines
 from bot.core.richtext import label as as_label
 from documents import large_files
@@ -125,11 +127,13 @@ def as_current_state(reply: Reply, receipt: Receipt[Any]) -> Reply:
 
 
 def button(label: AnyText, command: str, *words: str) -> Button:
-    """A button that sends `/command word word`. Raises ValueError if a word contains a colon."""
+    """A button that sends `/command word word`, and is about the ids among the words. Add people with
+    `Button.about`. Raises ValueError if a word contains a colon."""
     data = ":".join((command, *words))
     if any(":" in word for word in words):
         raise ValueError(f"an argument of a button contains a colon: {data}")
-    return Button(as_label(str(label)), data)
+    values = (word.rpartition("=")[2] for word in words)
+    return Button(as_label(str(label)), data, subject=Subject(tuple(filter(is_item_id, values))))
 
 
 def in_rows(buttons: Sequence[Button], width: int = 1) -> tuple[tuple[Button, ...], ...]:

@@ -7,6 +7,7 @@ from bot.client import Event, TextEdit
 from bot.core.messages import NOTIFICATION_MARK, Button, Reply
 from bot.core.phrases import cut, open_item
 from bot.core.richtext import Content, Text, bold, lines, plain, quote
+from bot.replies import button
 
 EXCERPT_CHARACTERS_MAX = 300
 _BELL = plain(f"{NOTIFICATION_MARK} ")
@@ -45,7 +46,7 @@ def new_sentences(event: Event, edits: Sequence[TextEdit], text: str) -> Text:
 
 def open_item_button(command: str, item: str, title: str = "") -> Button:
     """Give the title for events that many chats get: otherwise each of them reads it."""
-    return Button(open_item(item, title), f"{command}:{item}")
+    return button(open_item(item, title), command, item)
 
 
 def excerpt_of(words: str) -> Text:

@@ -52,7 +52,7 @@ def arrangement_buttons(chat: Chat, usernames: Sequence[str], assignment_id: str
         (STAFF, button(_("Excuse"), "excuse", *work, f"students={students}")),
         (INSTRUCTORS | ADMINISTRATORS, button(_("Move to a section"), "move", f"students={students}")),
     )
-    return [offer for roles, offer in offers if chat.roles & roles]
+    return [offer.about(*usernames) for roles, offer in offers if chat.roles & roles]
 
 
 def all_names(names: Mapping[str, str]) -> str:

@@ -15,7 +15,7 @@ TITLES_SHOWN = 3
 
 def linked_row(student: StudentRow, details: Sequence[str] = (), badge: Badge | None = None) -> Row:
     """A row that opens the student's page."""
-    opening = button(phrases.shorten(student.name), "progress", student.username)
+    opening = button(phrases.shorten(student.name), "progress", student.username).about(student.username)
     return Row(student.name, details, badge=badge, button=opening)
 
 

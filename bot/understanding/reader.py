@@ -65,7 +65,7 @@ OTHER_ROLE_MIN = 0.9
 TEACHING_MIN = 0.6
 """An administrator who does not teach has few commands, and can get the others with one tap."""
 LIST_STUDENTS, LIST_USERS = "students", "users"
-SUBMIT, SUBMISSIONS, IMPORT_GRADES = "submit", "submissions", "importgrades"
+SUBMIT, IMPORT_GRADES = "submit", "importgrades"
 TAKING_BACK_MIN = HAND_IN_MIN = 0.6
 ATTENDANCE, REMOVE_EXCUSE = "attendance", "remove_excuse"
 CAPTION_MIN = 0.25
@@ -261,8 +261,7 @@ def _meant_for_other_role(tagged: Tagged, allowed: Set[str], roles: Set[Role]) -
 
 async def _after_hand_in(message: Message, allowed: Set[str]) -> Reading | None:
     """Students have no /undo. One who wants to take back their work learns how to replace it."""
-    is_below_receipt = message.recent.is_saved and SUBMISSIONS in message.recent.buttons
-    if not is_below_receipt or message.chat.incoming.files:
+    if message.recent.saved_by != SUBMIT or message.chat.incoming.files:
         return None
     guess = Guess(message.tagged.whole({*allowed, UNDO}), is_staff=False)
     if guess.family != UNDO or guess.probability < TAKING_BACK_MIN or guess.may_be_personal:

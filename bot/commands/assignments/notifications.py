@@ -16,6 +16,7 @@ from bot.core.dates import Calendar
 from bot.core.i18n import _
 from bot.core.messages import Button
 from bot.core.richtext import lines
+from bot.replies import button
 from bot.replies.assignment_changes import announce_change
 from bot.replies.notices import of_event, open_item_button
 from protos import lms_pb2 as lms
@@ -108,7 +109,7 @@ def _assignment(headline: str, assignment: Assignment, calendar: Calendar) -> No
 
 def _quiz(headline: str, quiz: Assignment, calendar: Calendar) -> Notice:
     details = facts((_("Closes"), calendar.due(quiz.closes or quiz.due)), points_fact(quiz.maximum))
-    return Notice(headline, lines(details), Button(_("Start"), f"quiz:{quiz.id}").primary)
+    return Notice(headline, lines(details), button(_("Start"), "quiz", quiz.id).primary)
 
 
 def _due(due: datetime, calendar: Calendar) -> Facts:
@@ -116,4 +117,4 @@ def _due(due: datetime, calendar: Calendar) -> Facts:
 
 
 def _hand_in(assignment: Assignment) -> Button:
-    return Button(_("Hand in"), f"submit:{assignment.id}").primary
+    return button(_("Hand in"), "submit", assignment.id).primary

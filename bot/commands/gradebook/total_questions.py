@@ -124,9 +124,10 @@ async def answer_about_total(chat: Chat, student: str, values: TotalArgs) -> Rep
     weights = await chat.lms.grade_weights()
     has_goal = _is_about_goal(values)
     if weights is None and (has_goal or values["score"]):
+        whose = [student] if student else []
         return card(
             _("The instructors have not defined a course total, so I cannot calculate this."),
-            buttons=[button(_("Progress"), "progress", *([student] if student else []))],
+            buttons=[button(_("Progress"), "progress", *whose).about(*whose)],
         )
     if has_goal or values["score"]:
         answer = await _answer_what_if(chat, student, values)

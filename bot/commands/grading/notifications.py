@@ -6,8 +6,9 @@ from bot.commands.routing import Notice
 from bot.core import phrases
 from bot.core.dates import Calendar
 from bot.core.i18n import _
-from bot.core.messages import Button
+from bot.core.messages import Button, Subject
 from bot.core.richtext import Text, lines
+from bot.replies import button
 from bot.replies.grade_lines import (
     OUTDONE,
     grade_points,
@@ -72,7 +73,7 @@ def zero_ended(event: Event, assignment: Assignment, calendar: Calendar) -> Noti
 def _grade_notice(grade: Grade, headline: str, details: Text | str) -> Notice:
     if grade.outdone:
         headline = f"{headline}. {OUTDONE}"
-    return Notice(headline, details, Button(_("Grades"), f"grades:{grade.assignment_id}"))
+    return Notice(headline, details, button(_("Grades"), "grades", grade.assignment_id))
 
 
 @router.notification(Regrade, lms.EVENT_KIND_REGRADE_REQUESTED)
@@ -112,4 +113,5 @@ def regrade_replied(event: Event, regrade: Regrade, calendar: Calendar) -> Notic
 
 def _open_request(regrade: Regrade, name: str, call: str = "regrades:") -> Button:
     """`name` tells it from the other buttons of a digest."""
-    return Button(_("Open the request: {name}", name=phrases.item_label(regrade.id, name)), call + regrade.id)
+    label = _("Open the request: {name}", name=phrases.item_label(regrade.id, name))
+    return Button(label, call + regrade.id, subject=Subject((regrade.id, regrade.assignment_id)))

@@ -25,7 +25,7 @@ from bot.content.files.previews import preview_of, work_document
 from bot.core import phrases
 from bot.core.blocks import Listing, Row, in_panel
 from bot.core.i18n import _, ngettext
-from bot.core.messages import Awaited, Button, Document, Reply
+from bot.core.messages import Awaited, Button, Document, Reply, Subject
 from bot.core.previews.effects import with_digest
 from bot.core.richtext import Content, Text, italic, lines, quote, rewritten, with_formulas
 from bot.replies import button, card, file_buttons
@@ -145,7 +145,7 @@ async def points_card(chat: Chat, piece: Piece, work: Work, page: int = 1, *, ex
         pager=leaving,
         document=_document(chat, submission),
     )
-    return reply.answered_by(work.call(piece.effects_digest))
+    return reply.on_items(work.assignment.id, work.submission.id).answered_by(work.call(piece.effects_digest))
 
 
 def _other_result(piece: Piece, work: Work) -> Button:
@@ -269,9 +269,10 @@ async def way_back(chat: Chat, work: Work) -> Reply:
     if call := previous_call(chat, work.assignment, work):
         earlier = await chat.lms.get(Submission, submission_in(call))
         if earlier.graded:
-            buttons.append(Button(change_label(chat, earlier), call))
+            label = change_label(chat, earlier)
         else:
-            buttons.append(Button(_("Open {item}", item=await piece_label(chat, earlier)), call))
+            label = _("Open {item}", item=await piece_label(chat, earlier))
+        buttons.append(Button(label, call, subject=Subject((earlier.assignment_id, earlier.id))))
     reply = card(
         _("{work} is still open.", work=await piece_label(chat, work.submission)),
         _("To take back a comment, press its button again."),

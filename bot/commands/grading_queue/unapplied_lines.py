@@ -42,6 +42,7 @@ def shown_digest(chat: Chat, work: Work) -> int:
 
 def _remembering_line(reply: Reply, work: Work, line: str, shown: int) -> Reply:
     call = work.call(shown)
+    reply = reply.on_items(work.assignment.id, work.submission.id)
     return reply.answered_by(f"{call}:unapplied={quote(line, safe='')}", on_reply=call)
 
 

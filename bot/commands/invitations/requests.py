@@ -152,7 +152,7 @@ def one_request(chat: Chat, request: JoinRequest) -> Reply:
             label = _("This is {student}", student=user_label(each))
             if is_former(each):
                 label = _("Bring back {student}", student=user_label(each))
-            buttons.append(button(label, "approve", request.id, each.username))
+            buttons.append(button(label, "approve", request.id, each.username).about(each.username))
     if chat.roles & ASSISTANTS:
         hints.append(str(ONLY_NEW_ACCOUNTS))
     else:

@@ -108,7 +108,7 @@ async def make_links(chat: Chat, values: LinkCodeArgs) -> Reply:
             _("A sign-in link for {username}", username=link.username),
             *shown.lines,
             *([] if link.username == chat.username else [str(ENDS_ACCESS), *_ended_links(users.values())]),
-            buttons=[button(_("Create a new link"), "linkcode", link.username)],
+            buttons=[button(_("Create a new link"), "linkcode", link.username).about(link.username)],
             files=shown.qr_codes,
         )
     return await _links_card(chat, receipt, users, for_newcomers=who == (NEWCOMERS,))
@@ -256,7 +256,9 @@ async def reset_password(chat: Chat, values: ResetPasswordArgs) -> Reply:
         receipt,
         _("Reset the password of {username}", username=receipt.item.username),
         *shown.lines,
-        buttons=[button(_("Create a new link"), "linkcode", receipt.item.username)],
+        buttons=[
+            button(_("Create a new link"), "linkcode", receipt.item.username).about(receipt.item.username)
+        ],
         files=shown.qr_codes,
     )
 

@@ -109,7 +109,7 @@ async def add_user(chat: Chat, values: AddUserArgs) -> Reply:
 
 
 def _link_button(user: User) -> Button:
-    return button(_("Create a sign-in link"), "linkcode", user.username)
+    return button(_("Create a sign-in link"), "linkcode", user.username).about(user.username)
 
 
 async def _sign_in_link(chat: Chat, username: str) -> ShownLinks:
@@ -182,13 +182,15 @@ def user_content(chat: Chat, user: User) -> ItemContent:
     if not user.disabled:
         buttons.append(_link_button(user))
     if not (user.disabled or (user.without_password and not user.connected) or own):
-        buttons.append(button(_("Reset the password"), "resetpassword", user.username).dangerous)
+        buttons.append(
+            button(_("Reset the password"), "resetpassword", user.username).about(user.username).dangerous
+        )
     if user.disabled:
-        buttons.append(button(_("Enable"), "enable", user.username))
+        buttons.append(button(_("Enable"), "enable", user.username).about(user.username))
     elif not own:
-        buttons.append(button(_("Disable"), "disable", user.username).dangerous)
-    buttons.append(button(_("Rename"), "rename", user.username))
-    buttons.append(menu_button("audit", user.username))
+        buttons.append(button(_("Disable"), "disable", user.username).about(user.username).dangerous)
+    buttons.append(button(_("Rename"), "rename", user.username).about(user.username))
+    buttons.append(menu_button("audit", user.username).about(user.username))
     return ItemContent(user.display_name, [_user_facts(user, with_name=False)], buttons)
 
 
@@ -219,7 +221,7 @@ async def preview_disabling(chat: Chat, values: DisableArgs) -> Reply:
 )
 async def disable(chat: Chat, values: DisableArgs) -> Reply:
     receipt = await chat.lms.post(chat.request_id, NewDisabling(username=values["username"], disabled=True))
-    again = button(_("Enable"), "enable", receipt.item.username)
+    again = button(_("Enable"), "enable", receipt.item.username).about(receipt.item.username)
     return saved_card(
         receipt,
         _("Disabled {username}", username=receipt.item.username),

@@ -187,7 +187,9 @@ def _row(
     return Row(
         title,
         body=plain(SEPARATOR.join(notes)) if notes else None,
-        button=button(title, "submissions", work.id) if work else button(title, "progress", first.username),
+        button=button(title, "submissions", work.id)
+        if work
+        else button(title, "progress", first.username).about(first.username),
         cells=[handed_in, Cell(badge=_state(author, own)), Cell("; ".join(scores))],
         menu=[*_shortcuts(assignment, author, work, own), *([_take_back(extension)] if extension else [])],
         picture="people" if is_team else "avatar",
@@ -196,7 +198,7 @@ def _row(
 
 def _take_back(extension: Extension) -> Button:
     words = extension.assignment_id, f"student={extension.student}", f"due={USUAL}"
-    return button(_("Take back the extension"), "extend", *words)
+    return button(_("Take back the extension"), "extend", *words).about(extension.student)
 
 
 def _state(author: _Author, grades: Sequence[Grade]) -> Badge | None:
@@ -221,11 +223,13 @@ def _shortcuts(
         buttons.append(button(label, "gradenext", f"submission={work.id}"))
     username = author.members[0].username
     if work and work.attempt > 1:
-        buttons.append(button(_("All attempts"), "submissions", f"student={username}"))
+        buttons.append(button(_("All attempts"), "submissions", f"student={username}").about(username))
     if len(author.members) > 1:  # The other commands are for one student.
         return buttons
     if not buttons:
         buttons.append(column_button(assignment))
     if not assignment.rules.on_paper:
-        buttons.append(button(_("Grant an extension"), "extend", assignment.id, f"student={username}"))
-    return [*buttons, button(_("Excuse"), "excuse", assignment.id, f"students={username}")]
+        buttons.append(
+            button(_("Grant an extension"), "extend", assignment.id, f"student={username}").about(username)
+        )
+    return [*buttons, button(_("Excuse"), "excuse", assignment.id, f"students={username}").about(username)]

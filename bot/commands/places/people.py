@@ -50,7 +50,7 @@ async def _student(chat: Chat, progress: Progress, request: PlaceRequest) -> Pla
     content = student_content(chat, progress, record.facts)
     buttons = [*content.links, *(message.primary for message in content.message), *content.arrangements]
     if chat.roles & MAY_EXTEND:
-        buttons.append(button(_("Extra time"), "extratime", progress.student))
+        buttons.append(button(_("Extra time"), "extratime", progress.student).about(progress.student))
     if chat.roles & ADMINISTRATORS:
         buttons.append(button(_("Account"), "users", progress.student))
     tabs = {"": _("Overview"), "total": _("Course total")}

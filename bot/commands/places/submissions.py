@@ -103,7 +103,7 @@ async def _of_student(chat: Chat, request: PlaceRequest) -> PlaceView:
     return PlaceView(
         _("Submissions"),
         facts=[_counted(found.total)],
-        parent=button(name, "progress", request.item),
+        parent=button(name, "progress", request.item).about(request.item),
         groups=[await submission_list(chat, found.items, of_assignment=False), *aside],
         has_more=has_more(part, found.total),
     )

@@ -205,7 +205,11 @@ async def show_thread(chat: Chat, request: WhichThread) -> ThreadView:
     ):
         buttons += row
     if is_staff and thread.student:
-        buttons.append(button(_("Page of {name}", name=thread.asker_name), "progress", thread.student))
+        buttons.append(
+            button(_("Page of {name}", name=thread.asker_name), "progress", thread.student).about(
+                thread.student
+            )
+        )
     entry, changes = await threads.faq_entry(chat, thread)
     return ThreadView(
         thread_lists.title_of(thread),

@@ -91,7 +91,7 @@ def _row(chat: Chat, title: str, lecture: Lecture, attendee: Attendee) -> Row:
             button(
                 _CORRECTIONS[each] if chat.incoming.draws_blocks else f"{title}: {PRESENCE_WORDS[each]}",
                 *("attendance", f"day={lecture.id}", attendee.student, each.value),
-            )
+            ).about(attendee.student)
             for each in others
             if chat.role is not Role.STUDENT
         ],
@@ -206,7 +206,7 @@ def _tally(lectures: Sequence[Lecture]) -> str:
 async def student_rows(chat: Chat, student: str) -> list[Row]:
     """Returns a row for each register in which the student had a meeting. It leads to their record."""
     lectures = [lecture for lecture in await chat.lms.lectures(student) if lecture.counts]
-    record = menu_button("attendance", f"student={student}")
+    record = menu_button("attendance", f"student={student}").about(student)
     return [
         Row(name or record.label, [_tally(group)], button=record)
         for name, group in _by_register(lectures).items()

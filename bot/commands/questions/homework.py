@@ -2,6 +2,7 @@
 
 import asyncio
 from collections.abc import Sequence
+from dataclasses import replace
 from datetime import timedelta
 
 from bot.arguments.assignment_rules import corrections_to_offer
@@ -14,7 +15,7 @@ from bot.core import phrases
 from bot.core.dialogs.questions import CHOICES_MAX
 from bot.core.errors import unless_failed
 from bot.core.i18n import _
-from bot.core.messages import Button, Reply
+from bot.core.messages import Button, Reply, Subject
 from bot.core.richtext import Text, bold, quote
 from bot.core.turn import repeatable
 from bot.replies import button, card
@@ -60,7 +61,8 @@ def _words(message: str) -> str:
 
 def task_button(label: str, assignment_id: str, task: str = "") -> Button:
     step = f"step={assignment_id}/{task}".removesuffix("/")
-    return button(phrases.shorten(label), "ask", "tutor", step).as_choice
+    choice = button(phrases.shorten(label), "ask", "tutor", step).as_choice
+    return replace(choice, subject=Subject((assignment_id,), task=task))
 
 
 def which_assignment(assignments: Sequence[Assignment], task: str) -> Reply:

@@ -13,8 +13,9 @@ from bot.core import phrases
 from bot.core.blocks import facts
 from bot.core.dates import Calendar
 from bot.core.i18n import _, ngettext
-from bot.core.messages import Button, Role
+from bot.core.messages import Role
 from bot.core.richtext import Text, lines, quote
+from bot.replies import button
 from bot.replies.notices import (
     EXCERPT_CHARACTERS_MAX,
     edit_of_event,
@@ -30,21 +31,21 @@ from protos import lms_pb2 as lms
 def asked(event: Event, thread: Thread, calendar: Calendar) -> Notice | None:
     if thread.is_withdrawn:
         return None
-    question, opens, answers = thread.question, f"questions:{thread.id}", f"answer:{thread.id}"
-    to_files = ((Button(_("Open the attachments"), opens),),) if question.files else ()
+    question, answers = thread.question, f"answer:{thread.id}"
+    to_files = ((button(_("Open the attachments"), "questions", thread.id),),) if question.files else ()
     if thread.is_personal:
         details = lines(*personal_threads.message_lines(thread, calendar, is_preview=True))
         buttons = tuple((each,) for each in personal_threads.staff_buttons(thread))
         if len(question.text) > personal_threads.PREVIEW_CHARACTERS:
             buttons += ((personal_threads.thread_button(thread.id),),)
         return Notice(personal_threads.headline(thread), details, (*to_files, *buttons), answers)
-    button = Button(_("Answer {query}", query=thread.label), answers).primary
+    to_answer = button(_("Answer {query}", query=thread.label), "answer", thread.id).primary
     is_cut = len(question.text) > EXCERPT_CHARACTERS_MAX
-    to_rest = ((Button(_("Open the question"), opens),),) if is_cut and not to_files else ()
+    to_rest = ((button(_("Open the question"), "questions", thread.id),),) if is_cut and not to_files else ()
     return Notice(
         _("{pseudonym} asks a question", pseudonym=thread.asker_name),
         lines(excerpt_of(question.text), *file_lines(question.files)),
-        (*to_files, (button,), *to_rest),
+        (*to_files, (to_answer,), *to_rest),
         answers,
     )
 

@@ -165,4 +165,4 @@ async def decide(chat: Chat, values: DecideArgs) -> Reply:
         result = _("Granted: {student} has until {when} for {assignment}", **named)
         details, buttons = await extension_result(chat, extension, receipt.teammates)
     saved = saved_card(receipt, result, *details, buttons=[*buttons, menu_button("inbox")])
-    return replace(saved, on_reply=f"answer:{thread.id}")
+    return replace(saved, on_reply=f"answer:{thread.id}", items=(thread.id,))

@@ -166,7 +166,7 @@ async def extra_time(chat: Chat, values: ExtraTimeArgs) -> Reply:
         )
         others = (each for each in (125, 150, 200, NO_EXTRA_TIME) if each != present)
         buttons = [
-            button(_factor(each), "extratime", student, phrases.plain_points(each)).as_choice
+            button(_factor(each), "extratime", student, phrases.plain_points(each)).about(student).as_choice
             for each in others
         ]
         return card(f"{name}: {_factor(present)}", buttons=buttons)

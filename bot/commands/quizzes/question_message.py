@@ -66,6 +66,7 @@ def ask_question(
         lines(introduction, to_answer(question, quiz.questions)),
         (choices, *ways) if choices else ways,
         poll=poll and replace(poll, buttons=ways),
+        items=(assignment.id,),
     ).answered_by(
         text_answers.as_draft(answer, question) if question.takes_text else answer,
         on_reply=text_answers.as_draft(answer, question) if question.essay else answer,

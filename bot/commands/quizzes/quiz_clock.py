@@ -79,7 +79,7 @@ def start_card(
             Button(_("Start"), f"{answer_call(assignment, 0, quiz.attempt)}:step={review.START}").primary
         ],
     )
-    return reply.ending_question()
+    return reply.on_items(assignment.id).ending_question()
 
 
 def warning(attempt: TimedAttempt) -> Notice:

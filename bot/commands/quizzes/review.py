@@ -8,7 +8,7 @@ from bot.commands.quizzes.text_answers import answer_call, present_answers, tag_
 from bot.content.quiz_formats.display import given_answer, in_a_row, question_excerpt
 from bot.core.blocks import Badge, Listing, Row, Tone
 from bot.core.i18n import AnyText, _, ngettext
-from bot.core.messages import Button, Reply
+from bot.core.messages import Button, Reply, Subject
 from bot.core.richtext import Text, lines
 from bot.replies import card, in_rows
 
@@ -24,7 +24,11 @@ def revisions_tag(revisions: Sequence[int]) -> str:
 
 
 def _step_button(label: str, assignment: Assignment, quiz: Quiz, place: int, step: str) -> Button:
-    return Button(label, f"{answer_call(assignment, place, quiz.attempt)}:step={step}")
+    return Button(
+        label,
+        f"{answer_call(assignment, place, quiz.attempt)}:step={step}",
+        subject=Subject((assignment.id,)),
+    )
 
 
 def review_button(assignment: Assignment, quiz: Quiz, place: int = 0) -> Button:

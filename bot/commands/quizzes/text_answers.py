@@ -120,7 +120,9 @@ def drafts_card(assignment: Assignment, quiz: Quiz, place: int, others: Mapping[
         ),
     ]
     rows = tuple((each,) for each in buttons)
-    return Reply(lines(*shown), rows).answered_by(as_draft(call, quiz.questions[place]))
+    return Reply(lines(*shown), rows, items=(assignment.id,)).answered_by(
+        as_draft(call, quiz.questions[place])
+    )
 
 
 async def meanings(chat: Chat, text: str) -> dict[str, Reading]:

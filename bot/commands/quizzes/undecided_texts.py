@@ -33,6 +33,7 @@ from bot.core.parsing.vocabulary import begins_as_question, is_short
 from bot.core.richtext import lines
 from bot.core.turn import repeatable
 from bot.core.turn.dialog_steps import request_id_of
+from bot.replies import button
 from bot.replies.quiz_rules import own_quiz
 from protos.limits import QUESTION_CHARACTERS_MAX
 
@@ -168,7 +169,7 @@ def _call(assignment: Assignment, shown: OpenQuestion, step: str) -> str:
 
 
 def again_button(quiz: Quiz) -> Button:
-    return Button(_("Send a missing text again"), f"quiz:{quiz.id}:draft={AGAIN}")
+    return button(_("Send a missing text again"), "quiz", quiz.id, f"draft={AGAIN}")
 
 
 def ask_again(assignment: Assignment, shown: OpenQuestion) -> Reply:
@@ -179,7 +180,7 @@ def ask_again(assignment: Assignment, shown: OpenQuestion) -> Reply:
         number=shown.question + 1,
         quiz=assignment.label,
     )
-    return Reply(lines(prompt)).answered_by(_call(assignment, shown, AGAIN))
+    return Reply(lines(prompt), items=(assignment.id,)).answered_by(_call(assignment, shown, AGAIN))
 
 
 async def may_be_letter(chat: Chat, text: str, *, is_essay: bool) -> bool:

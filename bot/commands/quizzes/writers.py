@@ -70,7 +70,11 @@ def _row(attempt: TimedAttempt) -> Row:
         attempt.student_name,
         [time_left(attempt), ngettext("{count} answer", "{count} answers", attempt.answered)],
         badge=Badge(_loss(attempt), Tone.WARNING) if attempt.lost_seconds else None,
-        actions=[button(label, "addtime", attempt.assignment_id, f"student={attempt.student}")],
+        actions=[
+            button(label, "addtime", attempt.assignment_id, f"student={attempt.student}").about(
+                attempt.student
+            )
+        ],
         action_label=_("Add time"),
     )
 

@@ -249,7 +249,7 @@ def _question_card(chat: Chat, ratings: TeamRatings, questions: list[Question], 
         for score in range(SCORE_MAX + 1)
     )
     reply = replace(reply, buttons=(scores, *reply.buttons))
-    return reply.answered_by(f"rateteam:{ratings.id}:{question.option}")
+    return reply.on_items(ratings.id).answered_by(f"rateteam:{ratings.id}:{question.option}")
 
 
 def _comment_card(chat: Chat, ratings: TeamRatings) -> Reply:
@@ -264,7 +264,7 @@ def _comment_card(chat: Chat, ratings: TeamRatings) -> Reply:
         _("If you like, type a comment on your team now. Only the staff read it."),
         buttons=[skip, remove] if comment else [skip],
     )
-    return reply.answered_by(f"rateteam:{ratings.id}:step={_COMMENT}")
+    return reply.on_items(ratings.id).answered_by(f"rateteam:{ratings.id}:step={_COMMENT}")
 
 
 def _finished_card(chat: Chat, ratings: TeamRatings) -> Reply:

@@ -121,7 +121,7 @@ async def _list(chat: Chat, page: int | None) -> Reply:
 
 
 def _assistant_row(user: User) -> Row:
-    opening = button(phrases.shorten(user.name), "assistants", user.username)
+    opening = button(phrases.shorten(user.name), "assistants", user.username).about(user.username)
     return Row(user.display_name, [user.username, *describe_place(user)], button=opening)
 
 
@@ -131,7 +131,12 @@ def _staff_card(chat: Chat, user: User) -> Reply:
     if not user.assistant:
         buttons = [menu_button("assistants")]
         if Role.ADMINISTRATOR in chat.roles and user.role == Role.INSTRUCTOR.value and not user.administers:
-            buttons.insert(0, button(_("Make an assistant"), "assistants", user.username, "role=assistant"))
+            buttons.insert(
+                0,
+                button(_("Make an assistant"), "assistants", user.username, "role=assistant").about(
+                    user.username
+                ),
+            )
         return card(headline, *sections, buttons=buttons)
     return card(
         headline,
@@ -149,5 +154,5 @@ def _permission_row(user: User, permission: str) -> Row:
     else:
         label, option, short = _("Allow {permission}", permission=permission), "allow", _("Allow")
         badge = Badge(_("Not allowed"))
-    switch = button(label, "assistants", user.username, f"{option}={permission}")
+    switch = button(label, "assistants", user.username, f"{option}={permission}").about(user.username)
     return Row(permission, [str(MEANINGS[permission])], badge=badge, actions=[switch], action_label=short)

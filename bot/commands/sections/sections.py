@@ -184,7 +184,9 @@ def _member_row(chat: Chat, user: User) -> Row:
     if user.disabled:
         row = replace(row, badge=Badge(_("disabled"), Tone.BAD))
     if is_student and not (user.disabled or user.left) and chat.roles & STAFF:
-        return replace(row, button=button(phrases.shorten(user.name), "progress", user.username))
+        return replace(
+            row, button=button(phrases.shorten(user.name), "progress", user.username).about(user.username)
+        )
     if chat.roles & ADMINISTRATORS:
         return replace(row, button=button(phrases.shorten(user.name), "users", user.username))
     return row

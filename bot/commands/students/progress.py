@@ -129,9 +129,9 @@ def student_content(chat: Chat, progress: Progress, more: Sequence[Fact]) -> Stu
     if progress.missing or progress.draft_total != progress.total:
         details.append(_("This is what the student sees. The gradebook also counts draft grades."))
     details += _details(progress, more)
-    links = [menu_button("submissions", f"student={progress.student}")]
+    links = [menu_button("submissions", f"student={progress.student}").about(progress.student)]
     if progress.total:
-        links.append(menu_button("finalgrade", progress.student).in_page)
+        links.append(menu_button("finalgrade", progress.student).about(progress.student).in_page)
     return StudentContent(
         standing(progress),
         details,
@@ -209,7 +209,9 @@ def _student_row(progress: Progress) -> Row:
         progress.student_name,
         details,
         badge=Badge(state),
-        button=button(phrases.shorten(progress.student_name), "progress", progress.student),
+        button=button(phrases.shorten(progress.student_name), "progress", progress.student).about(
+            progress.student
+        ),
         cells=[*(Cell(label, share=share) for label, share in shares[:2]), Cell(points), Cell(total)],
         picture="avatar",
     )

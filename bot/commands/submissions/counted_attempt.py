@@ -54,6 +54,8 @@ def all_attempts_buttons(work: Submission) -> list[Button]:
         return []
     label, student = _("All attempts"), f"student={work.student}"
     return [
-        button(label, "submissions", student).quiet.in_page,
-        button(label, "submissions", f"assignment={work.assignment_id}", student).quiet.outside_page,
+        button(label, "submissions", student).about(work.student).quiet.in_page,
+        button(label, "submissions", f"assignment={work.assignment_id}", student)
+        .about(work.student)
+        .quiet.outside_page,
     ]

@@ -14,8 +14,9 @@ from bot.core import phrases
 from bot.core.blocks import Listing, Row
 from bot.core.dates import Calendar
 from bot.core.i18n import _, ngettext
-from bot.core.messages import Button, Proof
+from bot.core.messages import Proof
 from bot.core.richtext import Content, lines
+from bot.replies import button
 from bot.replies.grade_lines import open_work_button
 from documents.language.name_order import name_list
 from protos import lms_pb2 as lms
@@ -47,7 +48,7 @@ def received(event: Event, submission: Submission, calendar: Calendar) -> Notice
         text = lines(details, *sent_earlier.details(submission, calendar, for_staff=True))
         return Notice(headline, text, buttons=tuple((each,) for each in buttons))
     # It shows the work, with a button for the grade.
-    return Notice(headline, details, Button(_("Grade"), f"submissions:{submission.id}"))
+    return Notice(headline, details, button(_("Grade"), "submissions", submission.id))
 
 
 @router.notification(Submission, lms.EVENT_KIND_SUBMITTED_BY_STAFF)

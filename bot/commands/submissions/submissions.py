@@ -668,7 +668,9 @@ def _instructor_buttons(
     )
     label = _("Change the grade") if grade else _("Grade it")
     grade_it = grading_buttons(label, submission.id, grade)
-    another = button(_("Allow another attempt"), "allowattempt", assignment.id, submission.student)
+    another = button(_("Allow another attempt"), "allowattempt", assignment.id, submission.student).about(
+        submission.student
+    )
     return [
         *decisions,
         *(each if grade else each.primary for each in grade_it),

@@ -194,7 +194,9 @@ async def _show(chat: Chat, values: LateDaysArgs) -> Reply:
 
 def _student_row(days: LateDays) -> Row:
     left = _("{left} of {count} left", left=days.left, count=days.days)
-    opening = button(phrases.shorten(days.student_name), "latedays", f"student={days.student}")
+    opening = button(phrases.shorten(days.student_name), "latedays", f"student={days.student}").about(
+        days.student
+    )
     return Row(
         days.student_name, badge=Badge(left, Tone.NEUTRAL if days.left else Tone.WARNING), button=opening
     )

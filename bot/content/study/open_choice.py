@@ -8,13 +8,10 @@ from bot.content.study.items import assignments_named
 from bot.content.study.tasks import place_in, task_named
 from bot.core.declarations.understanding import Recent
 
-_TASK_BUTTON = re.compile(r"ask:tutor:step=(A\d+)(?:/(\w+))?")
-
 
 def open_choices(recent: Recent) -> list[tuple[str, str]]:
     """The id of the assignment and the task, if any, of each button. Empty unless the reply is a choice."""
-    found = (_TASK_BUTTON.fullmatch(each) for each in recent.buttons)
-    choices = [(each[1], each[2] or "") for each in found if each]
+    choices = [(subject.items[0], subject.task) for subject in recent.subjects if subject.task is not None]
     return choices if len(choices) > 1 else []
 
 

@@ -4,6 +4,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import Enum, auto
 
+from bot.core.messages import Subject
+
 PERIOD = "period:"
 """A reading's word for a date begins so if the rest is for `Dialog.periods`."""
 CREATED_BY = "created-by:"
@@ -90,10 +92,14 @@ class Recent:
     """Ids of any kind, in the order in which they were shown."""
     request: Reading | None = None
     """It has no intent if it was typed, or sent by a button."""
-    is_saved: bool = False
-    """Whether the request has saved something."""
-    buttons: tuple[str, ...] = ()
-    """The data of the buttons of the last reply."""
+    saved_by: str = ""
+    """The command of the last reply, if it has saved something."""
+    subjects: tuple[Subject, ...] = ()
+    """Those of the buttons of the last reply."""
+
+    @property
+    def is_saved(self) -> bool:
+        return bool(self.saved_by)
 
 
 @dataclass(frozen=True, slots=True)

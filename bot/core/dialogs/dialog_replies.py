@@ -19,7 +19,7 @@ from bot.core.drafts.drafts import DRAFTS_MAX, Drafts, item_of, removal_buttons
 from bot.core.drafts.drafts import LIFETIME_SECONDS as DRAFT_SECONDS
 from bot.core.i18n import N_, AnyText, _
 from bot.core.memory.known_passwords import COMPARE_SECONDS
-from bot.core.messages import Button, Reply, StreamedReply
+from bot.core.messages import Button, Reply, StreamedReply, Subject
 from bot.core.phrases import shorten
 from bot.core.previews.effects import Preview, with_digest
 from bot.core.richtext import Text, lines, plain
@@ -141,7 +141,8 @@ class DialogReplies:
     async def show_kept_draft(self, command: Command, draft: Dialog, *notes: str) -> None:
         """Says that the draft of a cancelled dialog stays, and offers to continue or delete it."""
         is_stored = await self._conversation.store_drafts()
-        resume = Button(_("Continue"), ":".join([command.name, *item_of(command, draft).values()]))
+        items = tuple(item_of(command, draft).values())
+        resume = Button(_("Continue"), ":".join([command.name, *items]), subject=Subject(items))
         buttons = (resume.primary, delete_button(_("Delete the draft"), draft))
         await self._show(draft, Reply(lines(str(_STORED if is_stored else _NOT_STORED), *notes), (buttons,)))
 

@@ -90,7 +90,7 @@ class Guesses:
         """None if the request is about an assignment that the user has not created after all."""
         sight, created = self._conversation.outcome.sight, {}
         assignments = [each for each in sight.ids if each.startswith("A")] if sight else []
-        if sight and sight.is_saved and sight.request and assignments:
+        if sight and sight.saved_by and sight.request and assignments:
             created[CREATED_BY + sight.request.command] = assignments[0]
         rows = tuple({name: created.get(word, word) for name, word in row.items()} for row in later.rows)
         is_missing = any(word.startswith(CREATED_BY) for row in rows for word in row.values())

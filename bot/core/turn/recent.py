@@ -1,6 +1,6 @@
 """Works out what a message can refer to (`Recent`), from the buttons, references and lists of replies.
 
-It is kept in memory only. Most messages refer to nothing, so the buttons are parsed only on demand.
+It is kept in memory only. Each button says in its `subject` which people and items it is about.
 
 The things that a request names are its subject, and hide other things of the same kind. While a grader hides
 names, no work is remembered, because a card about it would name its author. A command or a place can name its
@@ -23,9 +23,9 @@ from bot.core.declarations.understanding import Reading, Recent, Sense
 from bot.core.errors import LmsError
 from bot.core.memory.last_message import DISTRESS_INTENT, RecentValues
 from bot.core.memory.listed_people import LISTED, Listed, ReadAll, people_of
-from bot.core.messages import Button, Reply
+from bot.core.messages import Button, Reply, Subject
 from bot.core.parsing import parser
-from bot.core.references import referenced_ids
+from bot.core.references import is_item_id, referenced_ids
 from bot.core.registry import Registry
 from bot.core.richtext import rewritten, strings_in
 from bot.core.turn import dialog_steps as steps
@@ -35,7 +35,6 @@ ATTENTION_SECONDS = 120.0
 READ_SECONDS = 5.0
 TICKS = "student_actions"
 """The query in which a page names the ticked students."""
-_ID = re.compile(r"[A-Z][0-9]+")
 _PERSON = "person"
 """A kind of thing. That of an item is the letter of its id."""
 _WORK = frozenset("SR")
@@ -49,14 +48,15 @@ Things = dict[str, list[str]]
 class Sight:
     """What the replies to one request, a notification or a place have shown."""
 
-    calls: tuple[str, ...] = ()
-    """The data of its buttons."""
+    subjects: tuple[Subject, ...] = ()
+    """Those of its buttons."""
     ids: tuple[str, ...] = ()
     listed: tuple[str, ...] | None = None
     """The people of its list. None if only the buttons say who they are."""
     read_all: ReadAll | None = None
     request: Reading | None = None
-    is_saved: bool = False
+    saved_by: str = ""
+    """The command that has saved something."""
     opens: str = ""
     """The place that a page shows instead of this reply."""
     is_answer: bool = False
@@ -146,8 +146,11 @@ class Memories:
 
 
 def sight_of(reply: Reply) -> Sight:
-    calls = (reply.on_reply, *(button.data for row in reply.buttons for button in row))
-    return Sight(calls, (*referenced_ids(reply), *([reply.document.item] if reply.document else [])))
+    ids = referenced_ids(reply)
+    if reply.document:
+        ids.append(reply.document.item)
+    ids += reply.items
+    return Sight(tuple(button.subject for row in reply.buttons for button in row), tuple(ids))
 
 
 def after_reply(
@@ -165,12 +168,12 @@ def after_reply(
     is_known = listed or before.listed is not None or any(each.names_people for each in lists)
     lists.clear()
     return Sight(
-        before.calls + new.calls,
+        before.subjects + new.subjects,
         before.ids + new.ids,
         (*(before.listed or ()), *listed) if is_known else None,
         read_all,
         request,
-        reply.saved,
+        command.name if reply.saved else "",
         reply.place.address if reply.place else "",
         command.begun_by_question,
     )
@@ -187,24 +190,24 @@ def _request_of(command: Command, dialog: Dialog) -> Reading | None:
 
 
 def _of_place(registry: Registry, name: str, request: object, result: object) -> Sight:
-    calls: list[str] = []
+    subjects: list[Subject] = []
 
     def note(button: Button) -> Button:
-        calls.append(button.data)
+        subjects.append(button.subject)
         return button
 
     rewritten(result, {Button: note})
     item, reading = getattr(request, "item", ""), None
     if name in registry.commands:
-        words = _words_of(registry, f"{name}:{item}") if item else {}
+        words = _words_for_item(registry.commands[name], item) if item else {}
         words |= {each.name: each.value for each in getattr(request, "conditions", ()) if each.value}
         # A follow-up must keep every filter.
         if all(map(registry.commands[name].arg, words)):
             reading = Reading(Sense.COMMAND, 1.0, command=name, words=words)
     # A part of a list must not pass for all its people.
     is_part = getattr(result, "has_more", False) or getattr(request, "part", 0)
-    ids = tuple(filter(_ID.fullmatch, strings_in(request)))
-    return Sight(tuple(calls), ids, () if is_part else None, request=reading)
+    ids = tuple(filter(is_item_id, strings_in(request)))
+    return Sight(tuple(subjects), ids, () if is_part else None, request=reading)
 
 
 def recent_of(chat: RunningChat[Any, Registry], memory: Memory) -> Recent:
@@ -228,7 +231,7 @@ def recent_of(chat: RunningChat[Any, Registry], memory: Memory) -> Recent:
     if request and hidden & _by_kind(request.words.values()).keys():
         request = None
     seen, last = tuple(people) if _sees_class(chat) else (), memory.asked
-    return Recent(seen, tuple(items), request, last.is_saved, last.calls)
+    return Recent(seen, tuple(items), request, last.saved_by, last.subjects)
 
 
 def _sees_class(chat: RunningChat[Any, Registry]) -> bool:
@@ -237,17 +240,16 @@ def _sees_class(chat: RunningChat[Any, Registry]) -> bool:
 
 def _things_in(chat: RunningChat[Any, Registry], sight: Sight) -> Things:
     """What a request names is its subject. Other things of that kind only stand beside it."""
-    registry, shown = chat.registry, list(filter(_ID.fullmatch, sight.ids))
-    for call in dict.fromkeys(sight.calls):
-        if command := registry.command_of(call):
-            shown += _named(chat, command, _words_of(registry, call))
+    shown = list(filter(is_item_id, sight.ids))
+    for subject in sight.subjects:
+        shown += subject.items + subject.people
     things = _by_kind(shown)
     if sight.listed is not None:
         things[_PERSON] = list(dict.fromkeys(sight.listed))
     if request := sight.request:
-        command = registry.commands[request.command]
+        command = chat.registry.commands[request.command]
         subjects = _by_kind(name for row in request.rows for name in _named(chat, command, row))
-        if not sight.is_saved and set(subjects.get(_PERSON, ())) & set(sight.listed or ()):
+        if not sight.saved_by and set(subjects.get(_PERSON, ())) & set(sight.listed or ()):
             del subjects[_PERSON]  # they were a condition of the list: "which of them are late?"
         things |= subjects
     return things
@@ -256,22 +258,20 @@ def _things_in(chat: RunningChat[Any, Registry], sight: Sight) -> Things:
 def _by_kind(names: Iterable[str]) -> Things:
     things: Things = {}
     for name in filter(None, dict.fromkeys(names)):
-        things.setdefault(name[0] if _ID.fullmatch(name) else _PERSON, []).append(name)
+        things.setdefault(name[0] if is_item_id(name) else _PERSON, []).append(name)
     return things
 
 
-def _words_of(registry: Registry, data: str) -> dict[str, str]:
-    call = parser.parse_button(data, registry.arg_names(data))
-    with suppress(parser.BadLine):
-        return parser.parse_arguments(call.body, registry.commands[call.name].args).words
-    return {}
+def _words_for_item(command: Command, item: str) -> dict[str, str]:
+    """Returns the words with which the command shows the item of a place's address."""
+    return parser.parse_arguments(parser.quote(item), command.args).words
 
 
 def _named(chat: RunningChat[Any, Registry], command: Command, words: Mapping[str, str]) -> Iterator[str]:
     """Yields the ids and usernames among a command's words."""
     for arg in command.args:
         word = words.get(arg.name, "")
-        if _ID.fullmatch(word):
+        if is_item_id(word):
             yield word
         elif arg.people and arg.people.after_item:
             yield from word.split()[: 1 if chat.hides_names else 2]
