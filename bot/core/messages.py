@@ -311,6 +311,14 @@ class Weight(Enum):
     """It deletes or withdraws something."""
 
 
+class Turn(Enum):
+    """What a button such as "Next" turns. A page gives such buttons a row of their own."""
+
+    PAGE = "page"
+    """The row stands below the line with the page's number."""
+    STEP = "step"
+
+
 @dataclass(frozen=True, slots=True)
 class Subject(Verbatim):
     """What a button is about. The user's next message can refer to it, as in "give her until Friday"."""
@@ -337,7 +345,11 @@ class Button:
     is_choice: bool = field(default=False, compare=False)
     """One of a set that is of no use in part: the answers to a question, or the rows and pages of a list. A
     channel may put other buttons behind one more, except the first few and the primary one."""
+    turns: Turn | None = field(default=None, compare=False)
     subject: Subject = field(default=Subject(), compare=False)
+
+    def turning(self, turn: Turn) -> Button:
+        return replace(self, turns=turn)
 
     def about(self, *usernames: str) -> Button:
         """Notes the people for whom the button starts its command."""

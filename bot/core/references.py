@@ -45,6 +45,10 @@ def has_references(text: str) -> bool:
     return _OPEN in text
 
 
+def refers_to(text: str, item_id: str) -> bool:
+    return item_id in _START.findall(text)
+
+
 def referenced_ids(reply: Reply) -> list[str]:
     return [item_id for text in _texts(reply) for item_id in _START.findall(text)]
 

@@ -39,6 +39,7 @@ from bot.core.messages import (
     Role,
     StoredFile,
     Subject,
+    Turn,
 )
 from bot.core.previews.rehearsal import REHEARSING
 from bot.core.references import is_item_id
@@ -249,7 +250,10 @@ def pager_buttons(
     pages = [(_("◀ Previous"), number - 1)] if number > 1 else []
     pages += [(_("Next ▶"), number + 1)] if has_more else []
     try:
-        return tuple(button(label, command, f"{arg}={page}", *words).as_choice for label, page in pages)
+        return tuple(
+            button(label, command, f"{arg}={page}", *words).as_choice.turning(Turn.PAGE)
+            for label, page in pages
+        )
     except ValueError:
         return ()
 

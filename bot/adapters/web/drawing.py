@@ -52,8 +52,12 @@ def _pieces(text: str, start: int, end: int, formulas: list[tuple[int, int]]) ->
 
 
 def button(shown: Button) -> Json:
-    weight = {} if shown.weight is Weight.PLAIN else {"weight": shown.weight.value}
-    return {"label": shown.label, "data": shown.data, **weight}
+    drawn = {"label": shown.label, "data": shown.data}
+    if shown.weight is not Weight.PLAIN:
+        drawn["weight"] = shown.weight.value
+    if shown.turns:
+        drawn["turns"] = shown.turns.value
+    return drawn
 
 
 def buttons(reply: Reply) -> list[list[Json]]:

@@ -84,9 +84,9 @@ def assignment_row(chat: Chat, assignment: Assignment, own: OwnWork) -> Row:
         return replace(row, badge=Badge(_("Never opened")))
     if opens is not None:
         return replace(row, when=chat.calendar.when(opens, _("opens")))
-    badge, details = state_of(chat, assignment, own)
-    if badge == Badge(_("To do")) and elapsed(chat.calendar.now(), assignment.due) <= DUE_SOON:
-        badge = Badge(_("Due soon"), Tone.WARNING)
+    is_soon = elapsed(chat.calendar.now(), assignment.due) <= DUE_SOON
+    to_do = Badge(_("Due soon"), Tone.WARNING) if is_soon else Badge(_("To do"))
+    badge, details = _state(chat, assignment, own, to_do)
     word = _("on paper,") if assignment.rules.on_paper else _("due")
     return replace(row, when=chat.calendar.when_due(assignment.due, word), badge=badge, details=details)
 
@@ -110,6 +110,13 @@ def overdue_row(chat: Chat, assignment: Assignment, own: OwnWork) -> Row:
 
 def state_of(chat: Chat, assignment: Assignment, own: OwnWork) -> tuple[Badge | None, list[str]]:
     """The state of the reader's own work, or of the class, and what else applies to them."""
+    return _state(chat, assignment, own, Badge(_("To do")))
+
+
+def _state(
+    chat: Chat, assignment: Assignment, own: OwnWork, to_do: Badge | None
+) -> tuple[Badge | None, list[str]]:
+    """`to_do` is the badge for open work that the student has not begun."""
     if assignment.rules.on_paper:
         return _state_on_paper(chat, assignment, own), []
     if chat.role is Role.GROUP:
@@ -123,7 +130,7 @@ def state_of(chat: Chat, assignment: Assignment, own: OwnWork) -> tuple[Badge | 
         )
     badge, details = _own_state(assignment, own)
     if assignment.begun:
-        earlier = [badge.words] if assignment.submissions else []
+        earlier = [badge.words] if badge and assignment.submissions else []
         badge, details = Badge(_("In progress"), Tone.WARNING), [*earlier, *details]
     if assignment.is_open and assignment.attempts_left is not None:
         details.append(ngettext("{count} attempt left", "{count} attempts left", assignment.attempts_left))
@@ -134,7 +141,7 @@ def state_of(chat: Chat, assignment: Assignment, own: OwnWork) -> tuple[Badge | 
         details.append(reviews_left(assignment.reviews_left))
     if assignment.extra_credit:
         details.append(_("extra credit"))
-    return badge, details
+    return badge or to_do, details
 
 
 def state_fact(chat: Chat, assignment: Assignment, own: OwnWork) -> FactPair:
@@ -144,12 +151,13 @@ def state_fact(chat: Chat, assignment: Assignment, own: OwnWork) -> FactPair:
     if chat.role not in {Role.STUDENT, Role.GROUP}:
         counts = "; ".join(filter(None, (str(assignment.submissions), _more_graded(assignment))))
         return _("Handed in"), None if assignment.rules.on_paper else counts
-    badge, details = state_of(chat, replace(assignment, extended_due=None), own)
+    # In a page the card's button says what is to do, and the card stays above the receipt.
+    to_do = None if chat.incoming.draws_blocks else Badge(_("To do"))
+    badge, details = _state(chat, replace(assignment, extended_due=None), own, to_do)
     label = _("Your work") if chat.role is Role.STUDENT else _("State")
-    if chat.incoming.draws_blocks and badge == Badge(_("To do")):
-        # The card's button says so, and the card stays above the receipt.
+    if badge is None:
         return label, ", ".join(details)
-    return label, join((bold(badge.words), *details), ", ") if badge else None
+    return label, join((bold(badge.words), *details), ", ")
 
 
 def _more_graded(assignment: Assignment) -> str:
@@ -157,7 +165,8 @@ def _more_graded(assignment: Assignment) -> str:
     return _("{count} graded", count=assignment.graded) if assignment.graded > assignment.submissions else ""
 
 
-def _own_state(assignment: Assignment, own: OwnWork) -> tuple[Badge, list[str]]:
+def _own_state(assignment: Assignment, own: OwnWork) -> tuple[Badge | None, list[str]]:
+    """Returns no badge for open work that the student has not begun."""
     grade, newest = own.grades.get(assignment.id), own.newest.get(assignment.id)
     has_draft = assignment.id in own.drafts
     details = [_("you have a draft")] if has_draft else []
@@ -178,7 +187,7 @@ def _own_state(assignment: Assignment, own: OwnWork) -> tuple[Badge, list[str]]:
     return _without_work(assignment, has_draft=has_draft), details
 
 
-def _without_work(assignment: Assignment, *, has_draft: bool) -> Badge:
+def _without_work(assignment: Assignment, *, has_draft: bool) -> Badge | None:
     if assignment.resit_needed is False:
         return Badge(_("You do not need this resit"))
     if assignment.joined_later:
@@ -187,7 +196,7 @@ def _without_work(assignment: Assignment, *, has_draft: bool) -> Badge:
         return Badge(_("Closed, not handed in here"), Tone.BAD)
     if assignment.past_due:
         return Badge(_("Overdue"), Tone.BAD)
-    return Badge(_("Not handed in"), Tone.WARNING) if has_draft else Badge(_("To do"))
+    return Badge(_("Not handed in"), Tone.WARNING) if has_draft else None
 
 
 def _state_on_paper(chat: Chat, assignment: Assignment, own: OwnWork) -> Badge | None:

@@ -29,7 +29,7 @@ from bot.core.declarations.roles import (
     STUDENTS,
 )
 from bot.core.i18n import N_, _
-from bot.core.messages import PERMISSIONS, Reply, Role
+from bot.core.messages import PERMISSIONS, Reply, Role, Turn
 from bot.core.registry import Registry
 from bot.core.richtext import Content, Text, bold, code, link, plain
 from bot.replies import button, card, in_rows
@@ -201,7 +201,7 @@ def _overview(chat: Chat, available: Mapping[str, Command], topic: str | None) -
         )
     others = [button(titles[key], "help", f"topic={key}").as_choice for key in offered if key != topic]
     if topic in offered:
-        others.append(button(_("◀ Most important"), "help", "topic=-").as_choice)
+        others.append(button(_("◀ Most important"), "help", "topic=-").as_choice.turning(Turn.STEP))
     notes: list[Content] = [hint, *_manual_link(chat)]
     about_topics = [bold(_("More commands, by topic"))] if others else []
     content = rearranged(Listing(rows), *notes, in_page=[Listing(page_rows), *notes, *about_topics])

@@ -88,7 +88,7 @@ async def suggestions(chat: Chat, question: str) -> list[Content]:
     is_answered = all(row.body for row in rows)
     heading = _("Similar questions have been answered:") if is_answered else _("Similar threads")
     found: list[Content] = [Listing(rows, heading)] if rows else []
-    listed = {row.button.data.partition(":")[2] for row in rows if row.button and row.body}
+    listed = {row.button.subject.items[0] for row in rows if row.button and row.body}
     cited = [each for each in passage.citations if each.material_id not in listed] if passage else []
     if passage and cited and (passage.sure or rows):
         found += [bold(_("The tutor found this in the course:")), *passages(cited, chat.calendar)]

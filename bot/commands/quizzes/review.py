@@ -8,7 +8,7 @@ from bot.commands.quizzes.text_answers import answer_call, present_answers, tag_
 from bot.content.quiz_formats.display import given_answer, in_a_row, question_excerpt
 from bot.core.blocks import Badge, Listing, Row, Tone
 from bot.core.i18n import AnyText, _, ngettext
-from bot.core.messages import Button, Reply, Subject
+from bot.core.messages import Button, Reply, Subject, Turn
 from bot.core.richtext import Text, lines
 from bot.replies import card, in_rows
 
@@ -48,9 +48,9 @@ def ways_from(
         return ()
     moves, others = [], []
     if place and not quiz.is_final(place - 1):
-        moves.append(_step_button(_("◀ Previous"), assignment, quiz, place - 1, SHOW))
+        moves.append(_step_button(_("◀ Previous"), assignment, quiz, place - 1, SHOW).turning(Turn.STEP))
     if is_chosen and place + 1 < len(quiz.questions) and not quiz.is_final(place + 1):
-        moves.append(_step_button(_("Next ▶"), assignment, quiz, place + 1, SHOW))
+        moves.append(_step_button(_("Next ▶"), assignment, quiz, place + 1, SHOW).turning(Turn.STEP))
     if any(each.question == place for each in quiz.answers):
         step = f"{CLEAR}:replaces={quiz.revisions[place]}"
         others.append(_step_button(_("Clear"), assignment, quiz, place, step))

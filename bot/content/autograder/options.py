@@ -257,7 +257,8 @@ def format_score(score: int) -> str:
 
 
 def describe_layout(settings: AutograderSettings, *, has_setup_script: bool) -> list[str]:
-    return [*facts(*_layout(settings)).text.plain.splitlines(), *_setup_notes(has_setup_script)]
+    rows = [f"{label}: {value}" for label, value in _layout(settings) if value]
+    return [*rows, *_setup_notes(has_setup_script)]
 
 
 def describe_environment(name: str, existing: Sequence[TestEnvironment]) -> str:

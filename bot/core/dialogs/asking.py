@@ -18,7 +18,7 @@ from bot.core.errors import LmsError
 from bot.core.i18n import AnyText, _, ngettext
 from bot.core.messages import Awaited, Reply
 from bot.core.phrases import shorten
-from bot.core.references import reference
+from bot.core.references import is_item_id, reference, refers_to
 from bot.core.richtext import Content, lines, plain, quote
 from bot.core.sentences import CommandName, joined
 from bot.core.turn import dialog_steps as steps
@@ -201,8 +201,9 @@ def _suggestion(dialog: Dialog, arg: Arg) -> list[Content]:
 
 def _item_line(word: str, prompt: AnyText) -> list[str]:
     """Names the item with this id, unless the question does. Other words get no line."""
-    item = reference(word)
-    return [_("For {subject}", subject=item)] if item != word and f"{word}:" not in str(prompt) else []
+    if not is_item_id(word) or refers_to(str(prompt), word):
+        return []
+    return [_("For {subject}", subject=reference(word))]
 
 
 def _collected(command: Command, dialog: Dialog) -> list[str]:

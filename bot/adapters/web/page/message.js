@@ -45,15 +45,15 @@ function looseButtons({ buttons, blocks }) {
 
 /** @param {Message["buttons"][0]} row */
 function isPager(row) {
-  return row.every(({ label }) => /^◀|▶$/.test(label));
+  return row.every(({ turns }) => turns);
 }
 
 /**
- * Whether the buttons belong below "Page 1 of 2". An answer or a title can have an arrow too.
+ * Whether the buttons belong below "Page 1 of 2".
  * @param {Message["buttons"][0]} row
  */
 function turnsPage(row) {
-  return isPager(row) && row.every(({ data }) => /:(page|read)=\d/.test(data));
+  return row.every(({ turns }) => turns === "page");
 }
 
 /** @param {{replyTo: Message["replyTo"]}} props */

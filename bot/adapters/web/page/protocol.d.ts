@@ -17,6 +17,7 @@ export interface Button {
   data: string;
   weight?: "primary" | "quiet" | "dangerous";
   isFolded?: boolean;
+  turns?: "page" | "step";
 }
 
 /** Its other fields are those of the class in `bot/core/blocks.py` that has the kind's name. */

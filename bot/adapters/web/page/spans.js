@@ -120,23 +120,12 @@ export function spokenText(spans) {
     .join("");
 }
 
-/**
- * The block characters of a histogram become a bar.
- * @param {string} cell
- */
-function withBar(cell) {
-  const [, blocks, count] = /^(█+) (\d+)$/.exec(cell) ?? [];
-  return blocks
-    ? html`<span class="chart-bar" style=${{ width: `${blocks.length / 2}rem` }} />${count}`
-    : cell;
-}
-
 /** @param {string[][]} rows */
 function table([head, ...rows]) {
   return html`<${Scroller} class="table-box" label=${_("Table")}>
     <table>
       <thead><tr>${head.map((cell) => (cell ? html`<th scope="col">${cell}</th>` : html`<td />`))}</tr></thead>
-      <tbody>${rows.map((row) => html`<tr>${row.map((cell) => html`<td>${withBar(cell)}</td>`)}</tr>`)}</tbody>
+      <tbody>${rows.map((row) => html`<tr>${row.map((cell) => html`<td>${cell}</td>`)}</tr>`)}</tbody>
     </table>
   <//>`;
 }

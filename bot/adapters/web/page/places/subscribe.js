@@ -11,13 +11,16 @@ const APP = /Android/.test(navigator.userAgent) ? "google" : "device";
 export function useSubscription() {
   const [links, setLinks] = useState(/** @type {import("../action_types.js").CalendarLink[]} */ ([]));
   const [status, setStatus] = useState("");
+  const [isLoading, setLoading] = useState(false);
   const likely = useRef(/** @type {HTMLElement | null} */ (null));
   // A browser can block this after a slow response, so the links stay.
   useLayoutEffect(() => likely.current?.click(), [links]);
   async function subscribe() {
-    if (status === _("Loading…")) return;
+    if (isLoading) return;
+    setLoading(true);
     setStatus(_("Loading…"));
     const { result, refusal } = await act("subscribe_calendar", {}, { isTransient: true });
+    setLoading(false);
     setLinks(result?.links ?? []);
     setStatus(result ? _("If your calendar has not opened, choose it:") : (refusal ?? ""));
   }
