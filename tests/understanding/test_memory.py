@@ -18,9 +18,10 @@ from bot.core.declarations.understanding import Reading, Recent, Sense
 from bot.core.dispatch.action_runner import ActionCall, run_action
 from bot.core.errors import LmsError
 from bot.core.memory.listed_people import LISTED, Listed
-from bot.core.messages import Button, Incoming, Reply
+from bot.core.messages import Incoming, Reply
 from bot.core.richtext import plain
 from bot.core.turn.conversation import ChatConversation
+from bot.replies import button
 from bot.understanding.cards import card_for
 from bot.understanding.lazy_reader import LazyReader
 from tests.understanding.course import Course, Person
@@ -126,7 +127,7 @@ async def test_them_means_all_pages(staff: Lecturer, command: str) -> None:
 
 
 async def test_a_notification_and_a_place_can_be_referred_to(staff: Lecturer, course: Course) -> None:
-    await course.engine.send(staff.chat, Reply(plain("New work"), ((Button("Open", "submissions:S5"),),)))
+    await course.engine.send(staff.chat, Reply(plain("New work"), ((button("Open", "submissions", "S5"),),)))
     assert (await staff.recent()).items == ("S5",)
     await staff.open("progress", PlaceRequest("carmen"))
     assert (await staff.recent()).people == ("carmen",)
