@@ -114,6 +114,8 @@ async def test_streams_the_position_in_the_queue_and_its_changes(held: HeldBacke
         told.append(await anext(third))
         held.release.set()
         told += [part async for part in third]
+        # A reader has the answer before the worker is free again.
+        await eventually(lambda: running.queue.in_progress == 0)
         parts = await streamed(stub, 0)
     assert places(parts) == []
     assert places(told) == [2, 1, 0]
