@@ -91,6 +91,7 @@ class Job:
         self.has_given_way = False
         self._work: Callable[[Stop], Iterable[StreamedPart]] | None = work
         self._parts: list[StreamedPart] = []
+        self._answer: Answer | None = None
         self._position: QueuePosition | None = None
         self._changed = asyncio.Event()
         self._readers = 0
@@ -106,11 +107,17 @@ class Job:
         return self._readers == 0 and not self.finished
 
     def run(self) -> Exception | None:
-        """Passes the parts on to the readers as they are made. Returns what the work has raised."""
+        """Passes the parts on to the readers as they are made. Returns what the work has raised.
+
+        The answer waits for `finish`, so that its reader's next question does not queue behind this job.
+        """
         work, self._work = self._work, None  # the cache does not keep the passages
         try:
             for part in work(self.stop) if work else ():
-                self._loop.call_soon_threadsafe(self._add, part)
+                if isinstance(part, Answer):
+                    self._answer = part
+                else:
+                    self._loop.call_soon_threadsafe(self._add, part)
         except Postponed as postponed:
             self._work = work
             return postponed
@@ -119,9 +126,10 @@ class Job:
         return None
 
     def finish(self, failure: Exception | None) -> None:
-        if not self.finished:
-            self.finished, self.failure = True, failure
-            self._notify()
+        if self._answer is not None:
+            self._parts.append(self._answer)
+        self.finished, self.failure = True, failure
+        self._notify()
 
     def set_position(self, position: QueuePosition) -> None:
         """Ignored until the job has had to wait."""
@@ -155,8 +163,6 @@ class Job:
 
     def _add(self, part: StreamedPart) -> None:
         self._parts.append(part)
-        if isinstance(part, Answer):
-            self.finished = True  # now: a reader that leaves with the answer must not cancel the job
         self._notify()
 
     def _notify(self) -> None:

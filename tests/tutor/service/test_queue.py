@@ -28,7 +28,7 @@ from tutor.index import Index
 from tutor.pipeline import Pipeline
 from tutor.service.queue import AnswerQueue
 from tutor.service.server import Running
-from tutor.types import Basis, Question
+from tutor.types import Answer, Basis, Question
 
 pytestmark = pytest.mark.slow
 
@@ -114,13 +114,25 @@ async def test_streams_the_position_in_the_queue_and_its_changes(held: HeldBacke
         told.append(await anext(third))
         held.release.set()
         told += [part async for part in third]
-        # A reader has the answer before the worker is free again.
-        await eventually(lambda: running.queue.in_progress == 0)
         parts = await streamed(stub, 0)
     assert places(parts) == []
     assert places(told) == [2, 1, 0]
     assert [part.WhichOneof("part") for part in told[3:]] == ["sources", "text", "answer"]
     assert told[0].waiting.seconds > told[1].waiting.seconds > 0.0
+
+
+async def test_a_question_is_counted_and_its_worker_is_free_when_its_answer_arrives(
+    pipeline: Pipeline,
+) -> None:
+    queue = AnswerQueue(8)
+    await queue.start(lambda: pipeline)
+    seen = []
+    for number in range(20):
+        async for part in queue.ask(number, pipeline, Question("Lamport clock?", COURSE)):
+            if isinstance(part, Answer):
+                seen.append((queue.answered, queue.in_progress))
+    await queue.close()
+    assert seen == [(number + 1, 0) for number in range(20)]
 
 
 async def test_each_of_a_hundred_calls_is_answered_or_rejected(held: HeldBackend) -> None:
