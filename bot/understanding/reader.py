@@ -5,7 +5,6 @@ import re
 from collections.abc import Iterable, Sequence, Set
 from dataclasses import replace
 from functools import partial
-from weakref import WeakKeyDictionary
 
 from bot.arguments.titles import id_of
 from bot.chat import Chat
@@ -81,7 +80,6 @@ class Reader:
 
     def __init__(self, encoding: asyncio.Lock) -> None:
         self._tagger, self._encoding = load_tagger(), encoding
-        self._tagged: WeakKeyDictionary[Chat, dict[tuple[str, Situation], Tagged]] = WeakKeyDictionary()
         frequent_words()
         example_words()
         text_openings()
@@ -225,8 +223,9 @@ class Reader:
         return await periods.with_dates(chat, dialog)
 
     async def _tag(self, chat: Chat, line: str, situation: Situation) -> Tagged:
-        """The core reads a correction once for each row of a card. A `Chat` lasts for one message."""
-        known = self._tagged.setdefault(chat, {})
+        """Tags the line, once for each message. A command and the core may both read it, and the core reads
+        a correction once for each row of a card."""
+        known: dict[object, Tagged] = chat.tagged_lines
         if (line, situation) not in known:
             async with self._encoding:
                 known[line, situation] = await asyncio.to_thread(self._tagger.read, line, situation)

@@ -206,3 +206,9 @@ async def test_an_unlikely_request_is_offered_if_it_has_no_term_of_the_subject(
     student = await course.sign_in("amara")
     shown = await say(student, ({"tutor.course_rules": 0.97, "assignments": 0.03}, text))
     assert ("[Assignments]" in shown) == is_offered
+
+
+async def test_a_line_that_a_command_passes_on_to_the_core_is_tagged_once(staff: Person) -> None:
+    await staff.say("/gradenext A1")
+    shown = await say(staff, ("extend", "give [student: bilal] until [due: 20 nov] for [assignment: hw2]"))
+    assert "It is for this student" in shown

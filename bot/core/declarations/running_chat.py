@@ -113,6 +113,8 @@ class RunningChat[Client_co: Client, Registry_co](Caller):
         """The message was held, and the user has pressed a button to go on with it."""
         self.line_below = ""
         """Added to the next reply, such as the offer of help if the message has weak signs of distress."""
+        self.tagged_lines: dict[object, Any] = {}
+        """What the tagger has read during this message. Only `bot.understanding` uses it."""
 
         # What a command tells the engine.
         self.opened_id = ""
