@@ -17,8 +17,8 @@ are all that is needed. `get_first` returns the first item of a list or None, an
 list that always has one. `get_for` returns the items of any number of people, in any section.
 
 A single call usually gives up after ten seconds, because the user can easily repeat it. Put a loop of many
-writes into `with long_work()`. Each of its calls then waits for minutes, so that a slow node does not stop
-the work halfway.
+writes into `with long_work(chat.lms) as lms`. Each call of that client then waits for minutes, so that a slow
+node does not stop the work halfway.
 
 Every question is a `Thread`, whether it comes from a read, a receipt or an event. A private thread has its
 conversation with the tutor and its rating in `Thread.tutor`, and the edits and sources of an answer in

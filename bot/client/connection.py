@@ -10,10 +10,7 @@ from typing import TYPE_CHECKING, Self
 import grpc
 
 from bot.client.course_details import KnownDetails
-from bot.client.failover import (
-    Attempt,
-    Nodes,
-)
+from bot.client.failover import Attempt, Nodes
 from bot.core.call_options import Caller, CallOptions
 from protos.shared.tls import Certificate
 

@@ -17,9 +17,10 @@ from bot.core.declarations.roles import ADMINISTRATORS, STAFF
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
 from bot.core.previews.effects import Consent
-from bot.core.previews.rehearsal import ReadOnlyChat, only_reads
+from bot.core.previews.rehearsal import only_reads
 from bot.core.richtext import Content, quote
 from bot.core.turn.dialog_steps import FOLLOW_UP, values
+from bot.core.turn.read_only_chat import ReadOnlyChat
 from bot.replies import card
 from bot.understanding.intents import Intent, family, intents
 from bot.understanding.stored_grades import stored_points

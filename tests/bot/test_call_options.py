@@ -9,9 +9,10 @@ from bot.core.call_options import CallOptions, sharing_reads
 from bot.core.chat_state import ChatState
 from bot.core.declarations.running_chat import AnyChat
 from bot.core.messages import Incoming
-from bot.core.previews.rehearsal import EndOfRehearsal, ReadOnlyChat
+from bot.core.previews.rehearsal import EndOfRehearsal
 from bot.core.registry import Registry
 from bot.core.turn.conversation import ChatConversation
+from bot.core.turn.read_only_chat import ReadOnlyChat
 from tests.bot.place import Place
 
 
@@ -38,8 +39,8 @@ def test_a_client_keeps_its_options_with_a_session_and_in_a_preview() -> None:
 
 
 def test_a_view_of_a_rehearsed_chat_cannot_change_the_chat(chat: AnyChat) -> None:
-    view = ReadOnlyChat(chat).in_sections(["Red"])
-    assert view.options.sections == ("Red",)
+    view = ReadOnlyChat(chat).in_term(1).in_sections(names=["Red"])
+    assert view.options == CallOptions(past_term=1, sections=("Red",))
     with pytest.raises(EndOfRehearsal):
         view.state = ChatState()
 

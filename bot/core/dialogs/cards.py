@@ -26,12 +26,13 @@ from bot.core.previews.effects import (
     with_digest,
 )
 from bot.core.previews.findings import DoubtfulFile
-from bot.core.previews.rehearsal import ReadOnlyChat, rehearse
+from bot.core.previews.rehearsal import rehearse
 from bot.core.previews.score_changes import describe_score_changes
 from bot.core.richtext import Content, Span, Style, Text, bold, lines, plain, quote
 from bot.core.sentences import CommandName
 from bot.core.turn import dialog_steps as steps
 from bot.core.turn.conversation import ChatConversation
+from bot.core.turn.read_only_chat import ReadOnlyChat
 from documents.language.name_order import as_spoken
 
 EFFECTS_SHOWN = 10

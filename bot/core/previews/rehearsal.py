@@ -6,7 +6,6 @@ A rehearsal can read and nothing else. Any other use of the chat or the nodes en
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
 from contextvars import ContextVar
-from typing import Any
 
 from bot.core.bad_values import BadValue
 from bot.core.context import using
@@ -15,39 +14,9 @@ from bot.core.previews.effects import EffectsChanged, Preview, collecting_previe
 
 REHEARSING: ContextVar[bool] = ContextVar("rehearsing", default=False)
 
-_READING = frozenset(
-    {"lms", "client", "calendar", "registry", "incoming", "request_id", "settings", "ways", "expected"}
-    | {"token", "username", "role", "roles", "signed_in", "began_plainly", "has_history"}
-    | {"hides_names", "streams_files", "options"}
-)
-_VIEWS = frozenset(
-    {"with_options", "in_current_term", "in_sections", "with_times", "made_at", "reading_ahead"}
-    | {"with_consent", "agreed_to", "approving", "unconfirmed", "sent_together"}
-)
-"""The methods that return the chat with other options."""
-
 
 class EndOfRehearsal(BaseException):
     """No handler of a command's errors may catch it."""
-
-
-class ReadOnlyChat:
-    """The chat of a rehearsal."""
-
-    _chat: Any
-
-    def __init__(self, chat: object) -> None:
-        vars(self)["_chat"] = chat
-
-    def __getattr__(self, name: str) -> Any:
-        if name in _VIEWS:
-            return lambda *arguments: ReadOnlyChat(getattr(self._chat, name)(*arguments))
-        if name not in _READING:
-            raise EndOfRehearsal
-        return getattr(self._chat, name)
-
-    def __setattr__(self, name: str, value: object) -> None:
-        raise EndOfRehearsal
 
 
 async def rehearse(
