@@ -139,7 +139,7 @@ async def _list(chat: Chat, page: int | None) -> Reply:
             each.id,
             [listed(each.staff)],
             badge=Badge(ngettext("{count} student", "{count} students", each.students)),
-            button=button(phrases.shorten(each.id), "sections", handle(each.id)),
+            button=button(phrases.shorten(each.id), "sections", f"section={handle(each.id)}"),
             cells=[Cell(listed(each.staff)), Cell(str(each.students))],
         )
         for each in shown.items

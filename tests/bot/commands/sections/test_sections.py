@@ -8,6 +8,8 @@ import pytest
 from bot.arguments.sections import handle, sections_called
 from bot.client import LatePolicy, RosterRow
 from bot.core.blocks import Search
+from bot.core.parsing.parser import parse_arguments, parse_button
+from bot.tools.generate import full_registry
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 
@@ -111,3 +113,12 @@ async def test_a_list_of_one_section_counts_and_releases_only_its_drafts(chat: C
     assert "Not released yet\n• Lab · 1 draft grade\n" in reply.text.plain
     assert reply.buttons[-1][-1].label.startswith("Release 1 grade")
     assert reply.buttons[-1][-1].data == "release:section=B:A1"
+
+
+async def test_the_name_of_a_section_is_never_an_option_of_its_button(chat: Chats) -> None:
+    grace = await chat("grace")
+    await grace.run("sections", section="remove=linus today", add=["linus"])
+    (opening,) = (await grace.run("sections")).buttons[0]
+    command = full_registry().commands["sections"]
+    call = parse_button(opening.data, [arg.name for arg in command.args])
+    assert parse_arguments(call.body, command.args).words == {"section": "remove=linus today"}
