@@ -341,7 +341,10 @@ async def _facts(chat: Chat, assignment: Assignment, told: set[str | None], *, w
     has_ended = assignment.withdrawn or assignment.past_term
     pairs = [] if has_ended else [assignment_rules.opening_fact(rules, calendar)]
     if first_lines.DUE not in told:
-        pairs.append(assignment_rules.due_fact(due, rules, calendar))
+        label, when = assignment_rules.due_fact(due, rules, calendar)
+        if assignment.past_term and not assignment.past_due:  # No time is left, whatever the date.
+            when = calendar.deadline(due)
+        pairs.append((label, when))
     pairs += [
         (_("Due for {section}", section=each.section), calendar.deadline(each.due))
         for each in assignment.section_dues

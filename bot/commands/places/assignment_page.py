@@ -38,5 +38,6 @@ def _facts(chat: Chat, assignment: Assignment) -> list[str]:
     """The page shows all times in one zone, so they do not name it."""
     word = _("Takes place") if assignment.rules.on_paper else _("Due")
     due = replace(chat.calendar.when_due(assignment.due, word), zone="")
-    left = "" if assignment.past_due or assignment.withdrawn else chat.calendar.time_left(assignment.due)
+    has_ended = assignment.past_due or assignment.withdrawn or assignment.past_term
+    left = "" if has_ended else chat.calendar.time_left(assignment.due)
     return [str(due), left, ngettext("{count} point", "{count} points", assignment.maximum / 100)]

@@ -286,3 +286,20 @@ async def test_the_reminder_of_a_past_term_has_its_own_line(room) -> None:
     view = await place(grace, "materials", item="M1")
 
     assert "the tutor cannot read it.\nAll lists show the past term" in text_of(view["details"][-1])
+
+
+async def test_an_assignment_of_a_past_term_does_not_count_down(room) -> None:
+    grace = await room.open("grace")
+    await set_assignment(grace)
+    due, left, *_others = (await place(grace, "assignments", item="A1"))["facts"]
+    assert left.startswith("in ")
+    await grace.say("/newterm Spring 2038-02-15 2037-09-14")
+    await grace.press("Confirm")
+    await grace.say("/term 1")
+
+    header = (await place(grace, "assignments", item="A1"))["facts"]
+    card = text_of(await grace.say("/assignments A1"))
+
+    assert (header[0], header[1]) == (due, "")
+    assert "From a past term: it accepts no work." in card
+    assert "Due: in " not in card
