@@ -32,9 +32,6 @@ PRACTICE = "practice"
 """The argument of /quiz that stands in place of a quiz's id."""
 EVERYTHING = "everything"
 MISSED_MAX, ASKED_MAX = 50, 150
-TOPIC_BYTES_MAX = 37
-"""A topic is a student's text of any length, so a button has only its beginning. With another limit, buttons
-that were sent earlier would no longer match the topic in the chat's state."""
 
 _ROUND = re.compile(r"([MAL]\d{1,9}/[0-9a-f]{4,8}/[0-9a-f-]{1,11})/([0-2])/([0-2])", re.ASCII)
 _HINT, _SOLUTION = "(hint)", "(show)"
@@ -64,7 +61,7 @@ async def begin_practice(chat: Chat, topic: str, *, repeats: bool = False) -> Re
     """`topic`: words, a week, or the id of a material or of a question to the tutor. Raises BadValue."""
     await require_practice(chat)
     if topic and topic == _for_button(chat.state.practice.topic):
-        topic = chat.state.practice.topic  # with all that it leaves out
+        topic = chat.state.practice.topic  # with its punctuation
     sources = await Sources.of(chat)
     scope = await sources.scope(topic)
     ranked = await sources.exercises_on(scope)
@@ -227,10 +224,8 @@ def _ending(remarks: Sequence[Text | str], buttons: Sequence[Button]) -> Reply:
 
 
 def _for_button(topic: str) -> str:
-    words = re.findall(r"[\w,'’-]+", topic)
-    while len(" ".join(words).encode()) > TOPIC_BYTES_MAX:
-        words.pop()
-    return " ".join(words)
+    """Returns the topic's words, without the signs that would divide a button's data or begin an option."""
+    return " ".join(re.findall(r"[\w,'’-]+", topic))
 
 
 def _more(chat: Chat) -> Button:

@@ -195,3 +195,12 @@ def test_german_definitions_become_questions() -> None:
 
 def test_the_model_for_wishes_was_trained_on_the_current_examples() -> None:
     assert load_wish_model().digest == digest(), "run python -m bot.understanding.practice_wishes"
+
+
+async def test_the_button_for_more_has_the_whole_topic(room: Conversations) -> None:
+    topic = "aquifers, but not the moisture in the soil and its capillary water"
+    text = await reply(room, f"/quiz practice {topic}")
+    while asked(text):
+        text = await reply(room, "[Show the answer]")
+    *_earlier, result = (told for told in room.told("ada") if not told.is_notification)
+    assert result.buttons[0][0].data == f"quiz:practice:{topic}"
