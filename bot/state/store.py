@@ -12,7 +12,7 @@ import sqlite3
 import time
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, nullcontext
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cache
 from pathlib import Path
 from shutil import copytree, disk_usage, rmtree
@@ -251,6 +251,8 @@ class BotStore:
             "buttons": [[(each.label, each.data) for each in row] for row in reply.buttons],
             "item": reply.unfinished.item,
             "part": _spans(reply.unfinished.text),
+            "commands": [place for place, span in enumerate(reply.text.spans) if span.is_command],
+            "is_notification": reply.is_notification,
         }
         with self.transaction():
             self.database.execute(
@@ -553,9 +555,15 @@ def _span(words: str, style: str, *marks: list[int]) -> Span:
 
 
 def _unfinished(document: dict[str, Any]) -> Reply:
-    text, part = (Text(tuple(_span(*each) for each in document[key])) for key in ("text", "part"))
+    spans = [_span(*stored) for stored in document["text"]]
+    for place in document["commands"]:
+        spans[place] = replace(spans[place], is_command=True)
+    part = Text(tuple(_span(*stored) for stored in document["part"]))
     buttons = tuple(tuple(Button(*each) for each in row) for row in document["buttons"])
-    return Reply(text, buttons, unfinished=Unfinished(document["item"], part))
+    unfinished = Unfinished(document["item"], part)
+    return Reply(
+        Text(tuple(spans)), buttons, unfinished=unfinished, is_notification=document["is_notification"]
+    )
 
 
 def _after_restore(state: ChatState, session: Session, draft_authors: set[str]) -> ChatState:

@@ -169,3 +169,32 @@ def test_a_receipt_of_release_0_8_outlasts_an_erasure(path: Path, kind: str, tex
         for _erasure in range(2):
             store.history.forget_classmates({}, 1.0)
             assert [each.text for each in store.history.before("1", "ada", 9, 9)] == [kept.format(receipt)]
+
+
+def test_the_buttons_of_release_0_9_still_turn_their_pages(path: Path) -> None:
+    pager = [{"label": "◀ Previous", "data": "users:page=1"}, {"label": "Weiter ▶", "data": "users:page=3"}]
+    step = {"label": "Next ▶", "data": "quiz:A1:question=2/1:step=show"}
+    other = {"label": "Search", "data": "users:page=1:ada"}
+    with file_of(12, path) as database:
+        document = json.dumps({"own": False, "buttons": [pager, [step], [other]]})
+        database.execute("INSERT INTO message VALUES (1, 'web', '1', 'ada', ?)", (document,))
+    with closing(BotStore(path, "web")) as store:
+        (message,) = store.history.before("1", "ada", 9, 9)
+    assert message.buttons == [
+        [button | {"turns": "page"} for button in pager],
+        [step | {"turns": "step"}],
+        [other],
+    ]
+
+
+@pytest.mark.parametrize(("first", "is_notification"), [("🔔 ", True), ("Quotes", False)])
+def test_a_notification_of_release_0_9_that_waits_for_its_short_answer_stays_one(
+    path: Path, first: str, is_notification: bool
+) -> None:
+    document = {"text": [[first, "plain"]], "buttons": [], "item": "Q1", "part": []}
+    with file_of(12, path) as database:
+        row = json.dumps(["7"]), json.dumps(document)
+        database.execute("INSERT INTO unfinished VALUES (1, 'web', '1', 'ada', ?, ?)", row)
+    with closing(BotStore(path, "web")) as store:
+        ((_messages, reply),) = store.unfinished("1")
+    assert (reply.text.plain, reply.is_notification) == (first, is_notification)

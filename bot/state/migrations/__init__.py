@@ -18,7 +18,12 @@ from typing import Final
 
 from bot.state.migrations import tables
 from bot.state.migrations.chats import convert_chats
-from bot.state.migrations.messages import convert_quiz_pages, note_proofs
+from bot.state.migrations.messages import (
+    convert_quiz_pages,
+    convert_unfinished_replies,
+    note_proofs,
+    note_turns,
+)
 
 type Change = str | Callable[[sqlite3.Connection], None]
 """SQL statements, or a function that converts documents."""
@@ -38,6 +43,8 @@ STEPS: Final[Mapping[int, Sequence[Change]]] = {
         convert_chats,
         convert_quiz_pages,
         note_proofs,
+        note_turns,
+        convert_unfinished_replies,
     ],
 }
 """By the version to which they lead."""

@@ -13,7 +13,8 @@ from bot.adapters.telegram.api_calls import html
 from bot.client import Recipient
 from bot.core.chat_state import ChatState
 from bot.core.messages import Reply, Unfinished
-from bot.core.richtext import code, quote, split
+from bot.core.richtext import code, plain, quote, split
+from bot.core.sentences import filled
 from bot.state.store import BotStore
 from tests.bot.commands.questions.asking import Chats, marked
 from tests.solo.classroom import SoloClassroom
@@ -77,3 +78,16 @@ def test_a_reply_that_waits_for_its_short_answer_keeps_its_marks(tmp_path: Path)
         store.save("ada", ChatState(language="de"))
         store.keep_unfinished("ada", ["1"], Reply(QUOTE, unfinished=Unfinished("Q1", QUOTE)))
         assert store.unfinished("ada")[0][1].text == QUOTE
+
+
+def test_a_notification_that_waits_for_its_short_answer_stays_one_and_keeps_its_commands(
+    tmp_path: Path,
+) -> None:
+    text = QUOTE + plain(filled("You can search in /users.", {}))
+    waiting = Reply(text, unfinished=Unfinished("Q1", QUOTE), is_notification=True)
+    with closing(BotStore(tmp_path / "bot.db", "web")) as store:
+        store.save("ada", ChatState(language="de"))
+        store.keep_unfinished("ada", ["1"], waiting)
+        ((_messages, kept),) = store.unfinished("ada")
+    assert kept.is_notification
+    assert [span.text for span in kept.text.spans if span.is_command] == ["/users"]
