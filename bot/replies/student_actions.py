@@ -38,7 +38,7 @@ def message_buttons(chat: Chat, usernames: Sequence[str]) -> list[Button]:
     if not (usernames and chat.roles & STAFF) or chat.options.past_term:
         return []
     students = KEPT_LISTS.word_for(chat.username, usernames)
-    return [button(_("Send a message"), "message", f"students={students}")]
+    return [button(_("Send a message"), "message", f"students={students}").about(*usernames)]
 
 
 def arrangement_buttons(chat: Chat, usernames: Sequence[str], assignment_id: str = "") -> list[Button]:
