@@ -19,7 +19,6 @@ SEARCHES = {
 }
 KNOWN = {
     "adapters/local.py": 1,  # a script presses a button by its label
-    "adapters/web/viewer/prose.py": 1,  # the text of a document
     "arguments/pass_or_fail.py": 1,  # a typed answer
     "commands/questions/answers.py": 1,  # the nodes' facts about an assignment begin with "It"
     "commands/questions/ask.py": 1,  # a message that the page has written for the user

@@ -35,14 +35,24 @@ class Block:
     """The addresses of its links within the course."""
 
 
+def picture_label(address: str, caption: str) -> str:
+    """Names a picture by its caption, or else by its file."""
+    name = shorten(
+        caption or ("" if _is_inline(address) else posixpath.basename(address)), CAPTION_CHARACTERS_MAX
+    )
+    return without_control_characters(_("Picture: {name}", name=name) if name else _("Picture"))
+
+
+def _is_inline(address: str) -> bool:
+    return address.startswith(("data:", "attachment:"))
+
+
 def picture_block(address: str, caption: str = "") -> Block:
     """Pictures on other servers are not fetched. The text has their address."""
-    is_inline = address.startswith(("data:", "attachment:"))
-    name = shorten(caption or ("" if is_inline else posixpath.basename(address)), CAPTION_CHARACTERS_MAX)
-    label = _("Picture: {name}", name=name) if name else _("Picture")
-    if is_external(address) and not is_inline:
+    label = picture_label(address, caption)
+    if is_external(address) and not _is_inline(address):
         return Block(Kind.TEXT, italic(without_control_characters(f"{label} ({address})")))
-    return Block(Kind.PICTURE, italic(without_control_characters(label)), address)
+    return Block(Kind.PICTURE, italic(label), address)
 
 
 def include_block(address: str, *, is_supported: bool) -> Block:

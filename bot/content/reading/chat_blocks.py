@@ -49,7 +49,11 @@ def embedded_block(embedded: Element) -> Block:
     """The line that stands for a picture or an include."""
     if embedded.kind == "include":
         return include_block(embedded.values["address"], is_supported=embedded.values["is_supported"])
-    return picture_block(embedded.values["address"], _paragraph(embedded).text.plain)
+    return picture_block(embedded.values["address"], caption_of(embedded))
+
+
+def caption_of(picture: Element) -> str:
+    return _paragraph(picture).text.plain
 
 
 def _with_markers(nodes: Iterable[Node], marker: str = "", depth: int = 0) -> Iterator[tuple[str, Element]]:

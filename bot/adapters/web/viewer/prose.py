@@ -7,8 +7,8 @@ from bot.adapters.web.viewer.elements import note
 from bot.adapters.web.viewer.highlighting import code_element
 from bot.adapters.web.viewer.pictures import packed_picture_data
 from bot.adapters.web.viewer.tables import output_table
-from bot.content.reading.blocks import Block, Kind
-from bot.content.reading.chat_blocks import embedded_block
+from bot.content.reading.blocks import Block, Kind, picture_label
+from bot.content.reading.chat_blocks import caption_of, embedded_block
 from bot.content.reading.display import INLINE_PICTURE
 from bot.core.i18n import _
 from bot.core.phrases import excerpt
@@ -125,7 +125,7 @@ class Prose:
             self.includes += [block.address] if block.address else []
             return element("note", self._link(address, block.text.plain))
         # It is on another server, which must not learn who reads the text.
-        label = block.text.plain.removesuffix(f" ({address})")
+        label = picture_label(address, caption_of(part))
         return element("link", label, address=address) if is_web_address(address) else block.text.plain
 
     def _picture(self, block: Block) -> Element:
