@@ -1,12 +1,12 @@
 """/progress score=: what a supposed score would make of a student's course total."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import Progress, TotalPart
+from bot.client import FinalGrade, Progress, TotalPart
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.errors import BadArgument
@@ -16,6 +16,19 @@ from bot.replies.grade_lines import out_of, total_and_letter
 from bot.replies.rule_lines import minimums, set_by_hand
 
 SCORE_QUESTION = N_("Which score do you want to try out? For example 17, 17/20 or 85%.")
+
+
+@dataclass(frozen=True, slots=True)
+class TotalAnswer:
+    """The answer to a question about a course total."""
+
+    headline: str
+    details: Sequence[Content] = ()
+
+
+def answer_if_set_by_hand(grade: FinalGrade) -> TotalAnswer:
+    (sentence,) = set_by_hand(grade)
+    return TotalAnswer(sentence, [_("Further points do not change it.")])
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,14 +75,15 @@ async def best_total(chat: Chat) -> str:
     )
 
 
-async def supposed_lines(
+async def supposed_answer(
     chat: Chat, student: str, now: Progress, scores: Mapping[str, Score]
-) -> list[Content]:
-    """The answer comes first. `scores` are by assignment, and "" is all open work. Raises BadArgument."""
+) -> TotalAnswer | None:
+    """Says what the total would be. `scores` are by assignment, and "" is all open work. Returns None if the
+    course has no total. Raises BadArgument."""
     if now.total is None:
-        return []
+        return None
     if now.total.final_grade:
-        return [*set_by_hand(now.total.final_grade), _("Further points do not change it.")]
+        return answer_if_set_by_hand(now.total.final_grade)
     ungraded = [part for part in now.parts if part.earned is None and not part.excused]
     supposed: dict[TotalPart, Score] = {}
     for assignment_id, score in scores.items():
@@ -78,7 +92,7 @@ async def supposed_lines(
             parts = [part for part in now.parts if part.assignment_id == assignment_id]
             if not parts:
                 title = phrases.item_label(assignment_id)
-                return [_("{assignment} does not count in the course total.", assignment=title)]
+                return TotalAnswer(_("{assignment} does not count in the course total.", assignment=title))
         if not parts or (len(parts) > 1 and score.hundredths and not score.whole):
             raise BadArgument("on", _("I am not sure which assignment you mean."))
         supposed |= dict.fromkeys(parts, score)
@@ -87,22 +101,20 @@ async def supposed_lines(
         student, {part.assignment_id: score.on(part) for part, score in supposed.items()}
     )
     if answer is None or (total := answer.supposed_total) is None:
-        return []
-    lines: list[Content] = [
-        _(
-            "With {scores}, your total would be {total}.",
-            scores=phrases.names_together(described),
-            total=total_and_letter(total),
-        ),
-        *minimums(total),
-    ]
+        return None
+    headline = _(
+        "With {scores}, your total would be {total}.",
+        scores=phrases.names_together(described),
+        total=total_and_letter(total),
+    )
+    lines: list[Content] = [*minimums(total)]
     if others := [part.assignment_id for part in ungraded if part not in supposed]:
         lines.append(
             _("This leaves out work without a grade: {assignments}", assignments=phrases.item_labels(others))
         )
     if now.total.percent_hundredths is not None:
         lines.append(_("Your total so far: {total}", total=total_and_letter(now.total)))
-    return lines
+    return TotalAnswer(headline, lines)
 
 
 def described_score(score: Score, part: TotalPart) -> str:

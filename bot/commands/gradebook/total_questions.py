@@ -1,7 +1,5 @@
 """/progress about=total and goal=: how a student's course total is calculated, and what they still need."""
 
-from collections.abc import Sequence
-from dataclasses import dataclass
 from typing import TypedDict
 
 from bot import arguments
@@ -31,9 +29,11 @@ from bot.commands.gradebook.course_total import (
 from bot.commands.gradebook.supposed_score import (
     SCORE_QUESTION,
     Score,
+    TotalAnswer,
+    answer_if_set_by_hand,
     best_total,
     parse_score,
-    supposed_lines,
+    supposed_answer,
 )
 from bot.commands.routing import menu_button
 from bot.core import phrases
@@ -130,60 +130,63 @@ async def answer_about_total(chat: Chat, student: str, values: TotalArgs) -> Rep
             buttons=[button(_("Progress"), "progress", *whose).about(*whose)],
         )
     if has_goal or values["score"]:
-        answer = await _answer_what_if(chat, student, values)
+        progress, answer = await _answer_what_if(chat, student, values)
     else:
-        answer = await explain_total(chat, student, weights)
+        progress, answer = await explain_total(chat, student, weights)
     if student:
-        whose = _("{student} would get this answer:", student=answer.student_name)
-        return card(whose, answer.headline, *answer.details)
+        introduction = _("{student} would get this answer:", student=progress.student_name)
+        return card(introduction, answer.headline, *answer.details)
     return card(answer.headline, *answer.details, buttons=[menu_button("grades")])
 
 
-@dataclass(frozen=True, slots=True)
-class TotalAnswer:
-    student_name: str
-    headline: str
-    details: Sequence[Content]
-
-
-async def explain_total(chat: Chat, student: str, weights: GradeWeights | None) -> TotalAnswer:
-    """Says how the student's total is calculated. Raises BadValue."""
+async def explain_total(
+    chat: Chat, student: str, weights: GradeWeights | None
+) -> tuple[Progress, TotalAnswer]:
+    """Reads the student's total, and says how it is calculated. Raises BadValue."""
     if weights is None:
-        progress = next(iter(await chat.lms.get_all(Progress, student=student)), None)
-        return _total_answer(progress, _sum_of_points(progress) if progress else [])
+        progress = _required(next(iter(await chat.lms.get_all(Progress, student=student)), None))
+        return progress, TotalAnswer(standing(progress), _sum_of_points(progress))
     scale = scale_in_use(await chat.lms.get_only(CourseRules))
-    progress = await chat.lms.progress_with_parts(student)
-    lines = _calculation(progress, progress.total, scale) if progress and progress.total else []
-    return _total_answer(progress, lines)
+    progress = _required(await chat.lms.progress_with_parts(student))
+    return progress, TotalAnswer(standing(progress), _calculation(progress, _required(progress.total), scale))
 
 
-async def _answer_what_if(chat: Chat, student: str, values: TotalArgs) -> TotalAnswer:
+async def _answer_what_if(chat: Chat, student: str, values: TotalArgs) -> tuple[Progress, TotalAnswer]:
     """Says what a supposed score would do to the total, or which scores a goal needs. Raises BadValue."""
     scale = scale_in_use(await chat.lms.get_only(CourseRules))
     if score := values["score"]:
         assignment_id = await _assignment_id(chat, values["on"])
         with arguments.blaming("goal"):
             aim = read_goal(values["goal"], scale) if values["goal"] else None
-        progress = await chat.lms.progress_with_parts(student, aim.value if aim else None, assignment_id)
+        progress = _required(
+            await chat.lms.progress_with_parts(student, aim.value if aim else None, assignment_id)
+        )
         scores = {assignment_id: score}
         for row in further_rows(values["also"]):
             scores.setdefault(ASSIGNMENT.parse(row.get("on", "")), parse_score(row.get("score", "")))
-        lines = await supposed_lines(chat, student, progress, scores) if progress else []
-        if progress and aim:
-            lines += [line for line in _needed_lines(progress, aim, assignment_id) if line not in lines]
-        return _total_answer(progress, lines)
+        answer = _required(await supposed_answer(chat, student, progress, scores))
+        if aim and (needed := _needed_answer(progress, aim, assignment_id)):
+            answer = _followed_by(answer, needed)
+        return progress, answer
     with arguments.blaming("goal"):
         goal = read_goal(values["goal"] or "", scale)
     assignment_id = await _assignment_id(chat, values["on"])
-    progress = await chat.lms.progress_with_parts(student, goal.value, assignment_id)
-    return _total_answer(progress, _needed_lines(progress, goal, assignment_id) if progress else [])
+    progress = _required(await chat.lms.progress_with_parts(student, goal.value, assignment_id))
+    return progress, _required(_needed_answer(progress, goal, assignment_id))
 
 
-def _total_answer(progress: Progress | None, lines: Sequence[Content]) -> TotalAnswer:
-    if progress is None or not lines:
+def _required[T](value: T | None) -> T:
+    """Returns what an earlier read has promised. Raises BadValue if it is gone."""
+    if value is None:
         raise BadValue(_("The course has just changed. Please ask again."))
-    headline, *details = lines
-    return TotalAnswer(progress.student_name, str(headline), details)
+    return value
+
+
+def _followed_by(first: TotalAnswer, second: TotalAnswer) -> TotalAnswer:
+    """Joins two answers. What both say, such as the total so far, stands once."""
+    said = [first.headline, *first.details]
+    added = [line for line in (second.headline, *second.details) if line not in said]
+    return TotalAnswer(first.headline, [*first.details, *added])
 
 
 async def _assignment_id(chat: Chat, work: str | None) -> str:
@@ -198,11 +201,11 @@ def _sum_of_points(answer: Progress) -> list[str]:
         "No weights are set, so this is the sum of your released scores, after late penalties. "
         "Work that is excused, withdrawn or not graded does not count."
     )
-    return [standing(answer), *missing_work(answer), *([rule] if answer.maximum else [])]
+    return [*missing_work(answer), *([rule] if answer.maximum else [])]
 
 
 def _calculation(answer: Progress, total: CourseTotal, scale: LetterScale) -> list[Content]:
-    lines: list[Content] = [standing(answer), *missing_work(answer), *set_by_hand(total.final_grade)]
+    lines: list[Content] = [*missing_work(answer), *set_by_hand(total.final_grade)]
     if total.percent_hundredths is None:
         return [*lines, *minimum_list(answer.minimums)]
     for group in total.groups:
@@ -266,22 +269,22 @@ def _penalty(earned: int, part: TotalPart) -> str:
     return _("{points} − {deducted} late penalty", points=points, deducted=deducted)
 
 
-def _needed_lines(answer: Progress, goal: Goal, assignment_id: str) -> list[Content]:
-    """The first line is the answer. Empty if the nodes have none."""
+def _needed_answer(answer: Progress, goal: Goal, assignment_id: str) -> TotalAnswer | None:
+    """Says which scores the goal needs. Returns None if the nodes have not said that."""
     needed, total = answer.needed, answer.total
     if needed is None or total is None:
-        return []
+        return None
     if total.final_grade:
-        return [*set_by_hand(total.final_grade), _("Further points do not change it.")]
+        return answer_if_set_by_hand(total.final_grade)
     now = _("Your total so far: {total}", total=total_and_letter(total))
     so_far = [] if total.percent_hundredths is None else [now, *missing_work(answer)]
     parts = {part.assignment_id: part for part in answer.parts}
     if assignment_id and not needed.scores:
-        return [_not_open(assignment_id, parts.get(assignment_id)), *so_far]
+        return TotalAnswer(_not_open(assignment_id, parts.get(assignment_id)), so_far)
     verdict = _verdict(needed, goal.label)
     if not needed.reachable and any(parts[each.assignment_id].missing for each in needed.others):
         verdict = _("{verdict} That is without your missing work.", verdict=verdict)
-    lines: list[Content] = [verdict, *_assumptions(needed, total, parts)]
+    lines: list[Content] = [*_assumptions(needed, total, parts)]
     if not needed.reachable and any(each.score < each.maximum for each in needed.others):
         lines.append(_("With more points than assumed, the answer can change."))
     if needed.reachable and any(each.score for each in needed.scores):
@@ -293,7 +296,7 @@ def _needed_lines(answer: Progress, goal: Goal, assignment_id: str) -> list[Cont
             lines.append(Table((_("Assignment"), _("Points needed")), rows))
         if any(parts[each.assignment_id].may_be_late for each in needed.scores):
             lines.append(_("You need these points after any late penalty."))
-    return [*lines, *minimums(needed.total), *goal.notes, *so_far]
+    return TotalAnswer(verdict, [*lines, *minimums(needed.total), *goal.notes, *so_far])
 
 
 def _not_open(assignment_id: str, part: TotalPart | None) -> str:

@@ -33,7 +33,7 @@ async def grades(chat: Chat, request: PlaceRequest) -> PlaceView:
         return await _all_grades(chat, request.words)
     back = button(_("Grades"), "grades")
     if request.item == CALCULATION:
-        answer = await explain_total(chat, "", await chat.lms.grade_weights())
+        _progress, answer = await explain_total(chat, "", await chat.lms.grade_weights())
         shown = details(bold(answer.headline), *answer.details)
         return PlaceView(_("How your total is calculated"), shown, parent=back)
     grade = await require_grade(chat, counting_grades(await chat.lms.get_all(Grade)), request.item)

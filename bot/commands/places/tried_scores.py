@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from bot.chat import Chat
-from bot.commands.gradebook.supposed_score import Score, described_score, parse_score, supposed_lines
+from bot.commands.gradebook.supposed_score import Score, described_score, parse_score, supposed_answer
 from bot.commands.places import router
 from bot.commands.places.views import details
 from bot.core import phrases
@@ -69,5 +69,7 @@ async def try_scores(chat: Chat, request: TypedScores) -> TriedScores:
         title, maximum = phrases.item_label(assignment_id), phrases.format_points(part.maximum)
         fields.append(ScoreField(assignment_id, title, maximum, earned, error))
     fields.sort(key=lambda field: bool(field.earned))
-    answer = await supposed_lines(chat, "", own, scores) if scores else []
-    return TriedScores(fields, details(bold(str(answer[0])), *answer[1:]) if answer else details())
+    answer = await supposed_answer(chat, "", own, scores) if scores else None
+    if answer is None:
+        return TriedScores(fields, details())
+    return TriedScores(fields, details(bold(answer.headline), *answer.details))
