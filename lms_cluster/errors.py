@@ -9,7 +9,7 @@ from google.rpc.code_pb2 import Code
 from protos.command_pb2 import ErrorDetails, FieldViolation, Outcome, Refusal
 from protos.errors import ERRORS, FIELD_ERRORS
 from protos.lms_pb2 import Text
-from protos.texts import TEXTS, WORDS
+from protos.texts import TEXTS, UNSENT_VALUES, WORDS
 
 Value = int | str | datetime
 
@@ -157,7 +157,7 @@ def not_leader(leader: str, address: str) -> LmsError:
 
 def translatable(reason: str, **values: Value) -> Text:
     """`reason` is a key of TEXTS, whose message names the `values`."""
-    english = TEXTS[reason].format(**_in_english(values))
+    english = TEXTS[reason].format(**UNSENT_VALUES, **_in_english(values))
     return Text(english=english, reason=reason, metadata=_metadata(values))
 
 

@@ -1,6 +1,6 @@
 """The English texts of nodes that clients can translate, by reason. protos/errors/ has those of errors.
 
-The names in braces are the keys of Text.metadata.
+The names in braces are the keys of Text.metadata, or of UNSENT_VALUES.
 """
 
 from collections import Counter
@@ -8,6 +8,9 @@ from collections.abc import Mapping
 
 from protos import effects, phrases
 from protos.shared import fixed_unicode
+
+UNSENT_VALUES: Mapping[str, str] = {"it": "It"}
+"""Text.metadata leaves these out. A client can put the title of the assignment in the place of "It"."""
 
 TEXTS: Mapping[str, str] = {
     **{reason: kind.sentence for reason, kind in effects.KINDS.items()},
@@ -180,19 +183,19 @@ TEXTS: Mapping[str, str] = {
         "cannot be reached, because its certificate is for another cluster or address: copy the files that "
         "lmsctl certificates writes"
     ),
-    # Facts about an assignment. A translation begins with that of "It" if the English text does.
-    "OPENS": "It opens {when}.",
-    "CLOSED": "It closed {when}.",
-    "OPEN": "It is open.",
-    "DUE": "It is due {when}.",
-    "WAS_DUE": "It was due {when}.",
-    "DUE_EXTENDED": "It is due {when} for you, and {everybodys} for everybody else.",
-    "WAS_DUE_EXTENDED": "It was due {when} for you, and {everybodys} for everybody else.",
-    "DUE_IN_SECTION": "It is due {when} for you, the date of section {section}.",
-    "WAS_DUE_IN_SECTION": "It was due {when} for you, the date of section {section}.",
-    "LATE_WORK": "It takes late work without a time limit.",
-    "LATE_WORK_UNTIL": "It takes late work until {when}.",
-    "NO_LATE_WORK": "It takes no late work.",
+    # Facts about an assignment
+    "OPENS": "{it} opens {when}.",
+    "CLOSED": "{it} closed {when}.",
+    "OPEN": "{it} is open.",
+    "DUE": "{it} is due {when}.",
+    "WAS_DUE": "{it} was due {when}.",
+    "DUE_EXTENDED": "{it} is due {when} for you, and {everybodys} for everybody else.",
+    "WAS_DUE_EXTENDED": "{it} was due {when} for you, and {everybodys} for everybody else.",
+    "DUE_IN_SECTION": "{it} is due {when} for you, the date of section {section}.",
+    "WAS_DUE_IN_SECTION": "{it} was due {when} for you, the date of section {section}.",
+    "LATE_WORK": "{it} takes late work without a time limit.",
+    "LATE_WORK_UNTIL": "{it} takes late work until {when}.",
+    "NO_LATE_WORK": "{it} takes no late work.",
     "NO_PENALTY": "Lateness costs no points.",
     "PENALTY_HOUR": "Lateness costs {percent} % of the points for each hour begun.",
     "PENALTY_DAY": "Lateness costs {percent} % of the points for each day begun.",
@@ -206,19 +209,19 @@ TEXTS: Mapping[str, str] = {
     "PENALTY_AFTER_DAY": "Work that is more than a day late loses {percent} % in all.",
     "PENALTY_AFTER_DAYS": "Work that is more than {count} days late loses {percent} % in all.",
     "PENALTY_MINIMUM": "Lateness alone takes no grade below {minimum} % of the points.",
-    "POINT": "It is worth 1 point.",
-    "POINTS": "It is worth {points} points.",
-    "RUBRIC": "It is graded by {rubric}.",
-    "NO_RUBRIC": "It has no rubric.",
-    "ONE_ATTEMPT": "It can be handed in once.",
-    "ANY_ATTEMPTS": "It can be handed in any number of times; the newest attempt is graded.",
-    "ATTEMPTS": "It can be handed in {count} times; the newest attempt is graded.",
+    "POINT": "{it} is worth 1 point.",
+    "POINTS": "{it} is worth {points} points.",
+    "RUBRIC": "{it} is graded by {rubric}.",
+    "NO_RUBRIC": "{it} has no rubric.",
+    "ONE_ATTEMPT": "{it} can be handed in once.",
+    "ANY_ATTEMPTS": "{it} can be handed in any number of times; the newest attempt is graded.",
+    "ATTEMPTS": "{it} can be handed in {count} times; the newest attempt is graded.",
     "FINAL_GRADE": "After its grade is released, it cannot be handed in again.",
     "ATTEMPTS_LEFT": "Attempts left for you: {count}.",
-    "BEST_OF_ATTEMPTS": "It can be handed in {count} times; the best attempt counts.",
-    "BEST_OF_ANY_ATTEMPTS": "It can be handed in any number of times; the best attempt counts.",
-    "TAKES_PLACE": "It takes place {when}, on paper. Nothing is handed in here.",
-    "TOOK_PLACE": "It took place {when}, on paper. Nothing is handed in here.",
+    "BEST_OF_ATTEMPTS": "{it} can be handed in {count} times; the best attempt counts.",
+    "BEST_OF_ANY_ATTEMPTS": "{it} can be handed in any number of times; the best attempt counts.",
+    "TAKES_PLACE": "{it} takes place {when}, on paper. Nothing is handed in here.",
+    "TOOK_PLACE": "{it} took place {when}, on paper. Nothing is handed in here.",
     "NO_LATE_DAYS_HERE": "Free late days cannot be spent on it.",
     "LATE_DAYS_FIRST": "Free late days are spent before the penalty begins, at most {count}.",
     "LATE_DAYS_USABLE": "Free late days are spent before the penalty begins. You can spend {count} on it.",
@@ -250,6 +253,7 @@ ACTIONS: Mapping[str, str] = {
 WORDS: Mapping[str, Mapping[str, str]] = {
     "action": ACTIONS,
     "changed": effects.VALUES,
+    "it": {"It": "It"},
     "way_on": {
         "edit": "edit it if needed",
         "grades": "use /hidegrades or /release instead, or change or clear draft grades in the gradebook",

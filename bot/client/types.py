@@ -29,7 +29,7 @@ from documents.language.words import words_of
 from protos import lms_pb2
 from protos.effects import KINDS
 from protos.effects.kind import EffectKind
-from protos.texts import TEXTS, WORDS
+from protos.texts import TEXTS, UNSENT_VALUES, WORDS
 
 VALUES: Mapping[str, Any] = vars(values) | vars(derived) | {"ScoreChanges": ScoreChanges}
 """The classes of the values, by the name of their message."""
@@ -151,7 +151,7 @@ def translation(message: str, english: str, metadata: Mapping[str, str], suffix:
 
 
 def text_from(message: lms_pb2.Text) -> LazyText:
-    text = translation(TEXTS.get(message.reason, ""), message.english, message.metadata)
+    text = translation(TEXTS.get(message.reason, ""), message.english, {**UNSENT_VALUES, **message.metadata})
     return text if isinstance(text, LazyText) else LazyText("{text}", text=text)
 
 

@@ -20,8 +20,7 @@ SEARCHES = {
 KNOWN = {
     "adapters/local.py": 1,  # a script presses a button by its label
     "arguments/pass_or_fail.py": 1,  # a typed answer
-    "commands/questions/answers.py": 1,  # the nodes' facts about an assignment begin with "It"
-    "commands/questions/ask.py": 1,  # a message that the page has written for the user
+    "commands/questions/ask.py": 1,  # a user's message, which is typed or filled in by the page
     "content/reading/display.py": 1,  # the text of a document
     "core/dialogs/dialog_replies.py": 1,  # no two buttons may look the same
 }

@@ -12,7 +12,7 @@ from google.rpc.error_details_pb2 import BadRequest, ErrorInfo
 from lms_cluster.api.errors import status_of
 from lms_cluster.errors import LmsError, invalid, lms_error, violation
 from protos.errors import ERRORS, FIELD_ERRORS
-from protos.texts import TEXTS
+from protos.texts import TEXTS, UNSENT_VALUES
 
 ROOT = Path(__file__).parents[2]
 REASON_AT = {
@@ -52,6 +52,8 @@ def test_every_error_has_the_values_of_its_message() -> None:
             message = (TEXTS if function == "translatable" else FIELD_ERRORS)[reason]
         in_braces = {name for _, name, _, _ in Formatter().parse(message) if name}
         known = in_braces - ({"file"} if function == "Unreadable" else set())
+        if function == "translatable":
+            known -= UNSENT_VALUES.keys()
         assert names == known, f"{reason}: {message}"
 
 

@@ -571,8 +571,9 @@ def _quoted(citation: Citation, calendar: Calendar) -> Text:
     """The quote; facts about an assignment are shown in the language and time zone of the chat."""
     text = citation.quote
     if citation.facts:
-        facts = "\n".join(fact.with_times(calendar.until) for fact in citation.facts)
-        return quote(phrases.quoted(citation.heading) + facts.removeprefix(_("It")))
+        first, *others = citation.facts
+        facts = [first.with_values(it=phrases.quoted(citation.heading)), *others]
+        return quote("\n".join(fact.with_times(calendar.until) for fact in facts))
     where = calendar.reread(source(citation), calendar.absolute)
     return join((quote(text, marks=_marks(citation)), plain(f" ({where})"))) if text else plain(where)
 

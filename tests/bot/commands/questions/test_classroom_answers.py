@@ -148,6 +148,7 @@ def test_every_fact_about_an_assignment_is_translated(monkeypatch: pytest.Monkey
         assert str(fact) == english
         with using_language("de"):
             assert str(fact).startswith(_("It")) == english.startswith("It")
+            assert str(fact.with_values(it="“Essay”")).startswith("“Essay” ") == english.startswith("It")
             assert str(fact) != english
 
 
