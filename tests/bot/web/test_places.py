@@ -303,3 +303,16 @@ async def test_an_assignment_of_a_past_term_does_not_count_down(room) -> None:
     assert (header[0], header[1]) == (due, "")
     assert "From a past term: it accepts no work." in card
     assert "Due: in " not in card
+
+
+async def test_a_tried_score_has_its_answer_as_the_headline(room) -> None:
+    grace, ada = await room.open("grace"), await room.open("ada")
+    await set_assignment(grace)
+    await grace.say("/weights Homework 100: A1")
+    await grace.press("Confirm")
+
+    tried = await ada.act("try_scores", {"scores": [{"assignment": "A1", "typed": "8"}]})
+
+    headline = tried["result"]["answer"][0]["spans"][0]
+    assert headline["style"] == "bold"
+    assert "your total would be 80%" in headline["text"]
