@@ -73,3 +73,11 @@ async def new_due(chat: Chat, values: ExtendArgs) -> datetime:
 async def not_late(chat: Chat, student: str, title: str) -> BadValue:
     name = await student_name(chat, student)
     return BadValue(_("{student} has not handed in {assignment} late.", student=name, assignment=title))
+
+
+def extension_question(assignment: Assignment, students: str, *, takes_back: bool) -> str:
+    """Returns the question on the card of an extension. `takes_back`: the user has typed USUAL."""
+    subject = {"assignment": assignment.label, "student": students}
+    if takes_back:
+        return _("Take back the extension of {assignment} for {student}?", **subject)
+    return _("Extend {assignment} for {student}?", **subject)

@@ -33,6 +33,7 @@ from bot.commands.assignments.extension_words import (
     USUAL,
     ExtendArgs,
     due_arg,
+    extension_question,
     new_due,
     not_late,
     only_extended,
@@ -120,12 +121,13 @@ async def preview_extension(chat: Chat, values: ExtendArgs) -> Reply | Card:
     if due < assignment.everybodys_due:
         raise _before_everybodys(chat, assignment, due)
     chosen, *others = values["student"].split(",")
+    takes_back = values["due"] == USUAL
     if others:
-        return await preview_for_list(chat, assignment, [chosen, *others], due)
+        return await preview_for_list(chat, assignment, [chosen, *others], due, takes_back=takes_back)
     if section := await section_called(chat, chosen):
         return await preview_for(chat, assignment, section, due)
     student = await student_name(chat, chosen)
-    if values["due"] == USUAL and chosen not in await active_extensions(chat, assignment):
+    if takes_back and chosen not in await active_extensions(chat, assignment):
         raise BadValue(
             _("{student} has no extension for {assignment}.", student=student, assignment=assignment.label)
         )
@@ -133,9 +135,7 @@ async def preview_extension(chat: Chat, values: ExtendArgs) -> Reply | Card:
         raise await not_late(chat, chosen, assignment.label)
     preview = await _preview(chat, NewExtension(assignment_id=assignment.id, student=chosen, due=due))
     warnings = await extension_warnings(chat, assignment, chosen, due)
-    shown = extension_card(
-        chat, assignment, student, due, preview, warnings, takes_back=values["due"] == USUAL
-    )
+    shown = extension_card(chat, assignment, student, due, preview, warnings, takes_back=takes_back)
     is_plain = isinstance(values["due"], datetime) and not concerns_teammates(preview) and not warnings
     return Card(shown, "", only_repeats_input=True) if is_plain and chat.incoming.form else shown
 
@@ -163,11 +163,7 @@ def extension_card(
     takes_back: bool = False,
 ) -> Reply:
     """Describes the preview of an extension for one student and their team."""
-    subject = {"assignment": assignment.label, "student": _recipients(preview, student)}
-    if takes_back:
-        question = _("Take back the extension of {assignment} for {student}?", **subject)
-    else:
-        question = _("Extend {assignment} for {student}?", **subject)
+    question = extension_question(assignment, _recipients(preview, student), takes_back=takes_back)
     class_due = preview.effect(ClassDue)
     everybodys = chat.calendar.deadline(class_due.when if class_due else assignment.everybodys_due)
     details = [_("Due date for everyone else: {when}", when=everybodys)]

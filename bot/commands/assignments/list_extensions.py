@@ -5,7 +5,8 @@ from datetime import datetime
 
 from bot.arguments.student_lists import names_of
 from bot.chat import Chat
-from bot.client import Assignment, NewExtensionList
+from bot.client import Assignment, Extension, NewExtensionList
+from bot.commands.assignments.extension_words import extension_question
 from bot.commands.assignments.section_dates import new_date_line, reopening_warnings
 from bot.core import phrases
 from bot.core.errors import BadArgument
@@ -17,7 +18,9 @@ from bot.replies.early_reading import published_solutions
 from bot.replies.student_actions import all_names, name_lines, name_or_count
 
 
-async def preview_for_list(chat: Chat, assignment: Assignment, students: list[str], due: datetime) -> Reply:
+async def preview_for_list(
+    chat: Chat, assignment: Assignment, students: list[str], due: datetime, *, takes_back: bool
+) -> Reply:
     chosen = await names_of(chat, students)
     preview = await chat.lms.previewing.post(
         chat.request_id, NewExtensionList(assignment_id=assignment.id, usernames=students, due=due)
@@ -33,12 +36,11 @@ async def preview_for_list(chat: Chat, assignment: Assignment, students: list[st
     warnings = await reopening_warnings(chat, assignment, due)
     if not chat.calendar.is_past(due):
         warnings += await published_solutions(chat.lms, assignment)
-    question = _(
-        "Extend {assignment} for {student}?", assignment=assignment.label, student=name_or_count(extended)
-    )
+    question = extension_question(assignment, name_or_count(extended), takes_back=takes_back)
     return card(
         f"{question} {new_date_line(chat, due)}",
         *name_lines(extended),
+        *_later_section_dates(chat, preview.item, due),
         *notes,
         _("Due date for everyone else: {when}", when=chat.calendar.deadline(assignment.everybodys_due)),
         *map(bold, warnings),
@@ -49,18 +51,34 @@ async def extend_for_list(chat: Chat, assignment_id: str, students: Sequence[str
     receipt = await chat.lms.post(
         chat.request_id, NewExtensionList(assignment_id=assignment_id, usernames=students, due=due)
     )
-    count = len(receipt.item)
+    dates = [extension.effective_due for extension in receipt.item]
+    earliest, count = min(dates, default=due), len(dates)
     return saved_card(
         receipt,
         ngettext(
             "{count} student has until {when} for {assignment}",
             "{count} students have until {when} for {assignment}",
-            count,
-            when=chat.calendar.deadline(due),
+            dates.count(earliest),
+            when=chat.calendar.deadline(earliest),
             assignment=phrases.item_label(assignment_id),
         ),
+        *_later_section_dates(chat, receipt.item, earliest),
         ngettext("{count} student is notified.", "{count} students are notified.", count)
         if receipt.report.notifies
         else _("Nobody is notified."),
         buttons=[button(phrases.open_item(assignment_id), "assignments", assignment_id)],
     )
+
+
+def _later_section_dates(chat: Chat, extensions: Sequence[Extension], shown: datetime) -> list[str]:
+    """Returns a line for each date of a section that counts instead of the date `shown`."""
+    students_by_date: dict[datetime, dict[str, str]] = {}
+    for extension in extensions:
+        if extension.effective_due > shown:
+            students = students_by_date.setdefault(extension.effective_due, {})
+            students[extension.student] = extension.student_name
+    lines = []
+    for due, students in sorted(students_by_date.items()):
+        names, when = all_names(students), chat.calendar.deadline(due)
+        lines.append(_("A section's later date counts for {students}: {when}", students=names, when=when))
+    return lines

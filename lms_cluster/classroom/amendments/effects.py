@@ -12,7 +12,7 @@ from lms_cluster.classroom.assignments.assignments import existing_assignment, e
 from lms_cluster.classroom.assignments.effects import last_change
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import Extensions, due_dates, due_ms_for, extended_dates
-from lms_cluster.classroom.deadlines.section_dues import section_dues
+from lms_cluster.classroom.deadlines.section_dues import dues_by_student, section_dues
 from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.quiz_content.quiz_order import answered_in_other_units
 from lms_cluster.classroom.quiz_content.quiz_questions import quizzes_of
@@ -66,11 +66,23 @@ def _grant_extensions_effects(data: lms.NewExtensionList, context: ApplyContext)
     assignment = existing_assignment(data.assignment_id)
     students = students_to_extend(assignment, data)
     yield Effect("EXTENDS_FOR", students, count=len(students)).with_values(students=students)
-    is_revoked = instant_ms(data.due) == assignment.due_ms
-    dates = extended_dates([assignment.number])
-    for student in students if is_revoked else ():
-        yield Effect("SHORTENS_EXTENSION", student=student, when=utc(dates[assignment.number, student]))
+    if instant_ms(data.due) == assignment.due_ms:
+        yield from _revoked_extensions(assignment, students, context)
     yield from _replaced_dates(assignment, [], data.due)
+
+
+def _revoked_extensions(
+    assignment: Assignment, students: Sequence[str], context: ApplyContext
+) -> Iterator[Effect]:
+    """Names the date that each student loses. A student whose section has that date or a later one loses
+    no time."""
+    extended, of_sections = extended_dates([assignment.number]), dues_by_student([assignment.number])
+    for student in students:
+        due_ms = extended[assignment.number, student]
+        of_section = of_sections.get((assignment.number, student))
+        keeps_time = of_section is not None and of_section.due_ms >= due_ms
+        if not keeps_time or context.version < EXTENSION_OUTCOME_VERSION:
+            yield Effect("SHORTENS_EXTENSION", student=student, when=utc(due_ms))
 
 
 @effects_of("allow_attempt")

@@ -2,6 +2,7 @@
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import (
+    add_section_dues,
     assignment_to_prepare,
     extended_due_ms,
     extension_item,
@@ -14,6 +15,7 @@ from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.people.chosen_students import chosen_students
 from lms_cluster.classroom.permissions import INSTRUCTOR
+from lms_cluster.classroom.rules_versions import EXTENSION_OUTCOME_VERSION
 from protos import lms_pb2 as lms
 from storage.state.models.assignments import Assignment, Extension
 from storage.state.models.teams import Team, TeamMember
@@ -40,6 +42,8 @@ def grant_extensions(data: lms.NewExtensionList, context: ApplyContext) -> lms.P
     rows = records(Extension.select().where(Extension.number >= first).order_by(Extension.number))
     grant_fulfilled_requests(assignment.number, students, due_ms, author)
     items = [extension_item(row, names[row.student_id], names[author]) for row in rows]
+    if context.version >= EXTENSION_OUTCOME_VERSION:
+        add_section_dues(rows, items)
     context.notify_each(
         lms.EVENT_KIND_EXTENSION_GRANTED, [(item.id, item.extension.student) for item in items]
     )

@@ -7,6 +7,8 @@ from uuid import uuid4
 import pytest
 
 from bot.client import AssignmentRules, Extension, LmsClient, LmsError, NewName, team_change
+from bot.core.previews.effect_values import ShortensExtension
+from bot.core.previews.effects import Preview, collecting_previews
 from bot.core.references import plain_titles
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
@@ -124,3 +126,23 @@ async def test_an_extension_before_the_date_of_the_section_names_the_date_that_c
     assert "Linus has until Sun 8 Nov 2026 13:00 CET for Clocks" in reply.text.plain
     (notified,) = await (await chat("linus")).lms.get_all(Extension)
     assert notified.effective_due == clock() + timedelta(days=5)
+
+
+async def test_taking_back_the_extensions_of_a_list_names_the_dates_of_sections(
+    grace: Chat, clock: Clock
+) -> None:
+    await grace.run("extend", assignment="A1", student="ada,edsger,linus", due=clock() + timedelta(days=3))
+    await grace.run("sections", section="B", add=["edsger", "linus"])
+    await grace.run("extend", assignment="A1", student="b", due=clock() + timedelta(days=5))
+    of_section = "A section's later date counts for Linus: Sun 8 Nov 2026 13:00 CET"
+    taken_back = {"assignment": "A1", "student": "ada,linus", "due": "usual"}
+    with collecting_previews() as previews:
+        card = await grace.card("extend", **taken_back)
+    assert card.text.plain.startswith("Take back the extension of Clocks for 2 students?")
+    assert of_section in card.text.plain
+    shortened = Preview.sum_of(previews).values_of(ShortensExtension)
+    assert [effect.student.username for effect in shortened] == ["ada"]
+    reply = await grace.run("extend", **taken_back)
+    assert f"1 student has until Wed 4 Nov 2026 13:00 CET for Clocks\n{of_section}" in reply.text.plain
+    reply = await grace.run("extend", assignment="A1", student="edsger,linus", due="usual")
+    assert "1 student has until Sun 8 Nov 2026 13:00 CET for Clocks\n1 student is" in reply.text.plain
