@@ -335,6 +335,7 @@ from protos.lms.effect_values_pb2 import KeepsLaterDate as KeepsLaterDate
 from protos.lms.effect_values_pb2 import LeavesOutChanges as LeavesOutChanges
 from protos.lms.effect_values_pb2 import LeavesOutMarks as LeavesOutMarks
 from protos.lms.effect_values_pb2 import Person as Person
+from protos.lms.effect_values_pb2 import PlannedAttempt as PlannedAttempt
 from protos.lms.effect_values_pb2 import ReleasesFeedback as ReleasesFeedback
 from protos.lms.effect_values_pb2 import ReleasesGrade as ReleasesGrade
 from protos.lms.effect_values_pb2 import ReleasesResult as ReleasesResult

@@ -23,7 +23,7 @@ from bot.client.values import TestRun
 from bot.core.call_options import PressTimes
 from bot.core.context import using
 from bot.core.errors import LmsError
-from bot.core.previews.effect_values import Person
+from bot.core.previews.effect_values import Person, PlannedAttempt
 from bot.core.previews.effects import Consent, EffectsChanged, Preview, report
 from bot.core.previews.rehearsal import REHEARSING, EndOfRehearsal
 from bot.core.previews.score_changes import ScoreChanges, collect
@@ -248,6 +248,9 @@ def _add_time_of_press(request: lms_pb2.PostRequest, times: PressTimes) -> None:
 def _preview_in(response: lms_pb2.PostResponse) -> Preview:
     preview = response.preview
     effects = tuple(effect_from(message) for message in preview.effects)
+    planned = None
+    if preview.HasField("planned_attempt"):
+        planned = from_message(PlannedAttempt, preview.planned_attempt)
     return Preview(
         effects,
         frozenset({*(each.digest for each in effects), *preview.further_digests}),
@@ -255,4 +258,5 @@ def _preview_in(response: lms_pb2.PostResponse) -> Preview:
         preview.pressed_at.ToDatetime(UTC) if preview.HasField("pressed_at") else None,
         _reports_in(response),
         doubtful_files(response.findings),
+        planned,
     )

@@ -1,6 +1,6 @@
 """Free late days, as lines for cards and notifications."""
 
-from bot.client import Assignment, LateDayBudget, LateDays
+from bot.client import Assignment, LateDayBudget
 from bot.core.i18n import _, ngettext, unless_zero
 
 
@@ -15,12 +15,12 @@ def budget_lines(budget: LateDayBudget) -> list[str]:
     ]
 
 
-def left_line(days: LateDays) -> str:
+def left_line(left: int, total: int) -> str:
     return ngettext(
         "{left} of {count} free late day left",
         "{left} of {count} free late days left",
-        days.days,
-        left=days.left,
+        total,
+        left=left,
     )
 
 

@@ -44,6 +44,7 @@ from lms_cluster.classroom.standing.earlier_work import exact_until_ms
 from lms_cluster.classroom.standing.recalculation import ScoreChange, recalculate_grades
 from lms_cluster.classroom.submissions.counted_time import quiz_disclosures, require_no_new_disclosure
 from lms_cluster.classroom.submissions.second_look import note_press, refused_press
+from lms_cluster.classroom.teams.attempt_preview import preview_attempt
 from lms_cluster.classroom.teams.effects import AFTER_CUTOFF
 from lms_cluster.classroom.times import utc_offset_changes
 from lms_cluster.classroom.validation import Fields
@@ -101,7 +102,10 @@ def _in_context(
 def _only_effects(command: Command, declared: CommandType, context: ApplyContext) -> Outcome:
     _require_permission(declared, context)
     data = getattr(command, declared.name)
-    preview = preview_message(find_effects(declared.name, data, context))
+    if command.HasField("submit"):
+        preview = preview_attempt(data, context)
+    else:
+        preview = preview_message(find_effects(declared.name, data, context))
     if context.pressed_ms:
         preview.pressed_at.FromMilliseconds(context.pressed_ms)
     report = presumed_report(declared, data, context) if gets_report(declared, context) else None

@@ -67,6 +67,39 @@ class ForTeam(_message.Message):
 Global___ForTeam: _TypeAlias = ForTeam  # noqa: Y015
 
 @_typing.final
+class PlannedAttempt(_message.Message):
+    """The attempt that a submission would be."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NUMBER_FIELD_NUMBER: _builtins.int
+    LATE_DAYS_LEFT_FIELD_NUMBER: _builtins.int
+    LATE_DAYS_TOTAL_FIELD_NUMBER: _builtins.int
+    MAY_COST_TEAMMATES_FIELD_NUMBER: _builtins.int
+    number: _builtins.int
+    """From 1. Attempts that staff have set aside stay used."""
+    late_days_left: _builtins.int
+    """Only if the work takes free late days: how many the author has left afterwards, and in the whole term."""
+    late_days_total: _builtins.int
+    may_cost_teammates: _builtins.bool
+    """The work has a late penalty for teammates who have no extension and no late days. The author does not learn who has them."""
+    def __init__(
+        self,
+        *,
+        number: _builtins.int = ...,
+        late_days_left: _builtins.int = ...,
+        late_days_total: _builtins.int = ...,
+        may_cost_teammates: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["late_days_left", b"late_days_left", "late_days_total", b"late_days_total", "may_cost_teammates", b"may_cost_teammates", "number", b"number"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___PlannedAttempt: _TypeAlias = PlannedAttempt  # noqa: Y015
+
+@_typing.final
 class HandsInLate(_message.Message):
     DESCRIPTOR: _descriptor.Descriptor
 

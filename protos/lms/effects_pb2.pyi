@@ -31,6 +31,7 @@ class Preview(_message.Message):
     EFFECTS_FIELD_NUMBER: _builtins.int
     FURTHER_DIGESTS_FIELD_NUMBER: _builtins.int
     PRESSED_AT_FIELD_NUMBER: _builtins.int
+    PLANNED_ATTEMPT_FIELD_NUMBER: _builtins.int
     digest: _builtins.int
     """The sum of the different digests of all effects, modulo 2^64. So it is 0 for a write without effects."""
     @_builtins.property
@@ -43,6 +44,10 @@ class Preview(_message.Message):
     def pressed_at(self) -> _timestamp_pb2.Timestamp:
         """The time of PostRequest.refused_request_id, if it counts."""
 
+    @_builtins.property
+    def planned_attempt(self) -> _effect_values_pb2.PlannedAttempt:
+        """For a submission, unless it would be refused. The digest does not cover it."""
+
     def __init__(
         self,
         *,
@@ -50,10 +55,11 @@ class Preview(_message.Message):
         effects: _abc.Iterable[Global___Effect] | None = ...,
         further_digests: _abc.Iterable[_builtins.int] | None = ...,
         pressed_at: _timestamp_pb2.Timestamp | None = ...,
+        planned_attempt: _effect_values_pb2.PlannedAttempt | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["pressed_at", b"pressed_at"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["planned_attempt", b"planned_attempt", "pressed_at", b"pressed_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["digest", b"digest", "effects", b"effects", "further_digests", b"further_digests", "pressed_at", b"pressed_at"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["digest", b"digest", "effects", b"effects", "further_digests", b"further_digests", "planned_attempt", b"planned_attempt", "pressed_at", b"pressed_at"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -7,7 +7,6 @@ from collections.abc import Sequence
 from bot.chat import Chat
 from bot.client import Assignment, Submission
 from bot.commands.submissions import last_attempt
-from bot.commands.submissions.next_attempt import newest_attempt
 from bot.content.autograder.exercises import hand_in_lines
 from bot.content.files.photos import handed_in_names, too_many
 from bot.core import phrases
@@ -28,7 +27,7 @@ async def content_warnings(
     if over_limit := too_many(files):
         warnings.append(over_limit)
     warnings += _same_name_warnings(files)
-    warnings += _left_out_warnings(files, newest_attempt(earlier, assignment))
+    warnings += _left_out_warnings(files, _newest_attempt(earlier, assignment))
     warnings += await syntax_warnings(chat, assignment, files)
     warnings += await _same_file_warnings(chat, files, earlier, assignment.id)
     return warnings
@@ -100,3 +99,10 @@ def _same_file_warning(name: str, holder: Submission, assignment_id: str) -> str
         name=name,
         assignment=phrases.item_label(holder.assignment_id),
     )
+
+
+def _newest_attempt(submissions: Sequence[Submission], assignment: Assignment) -> Submission | None:
+    for submission in reversed(submissions):
+        if submission.assignment_id == assignment.id:
+            return submission
+    return None

@@ -6,7 +6,7 @@ from datetime import datetime, timedelta
 
 from bot.arguments import assignment_rules, late_penalties
 from bot.chat import Chat
-from bot.client import Assignment, LateDays, Submission, Team
+from bot.client import Assignment, Submission, Team
 from bot.commands.assignments import late_work, sent_earlier
 from bot.commands.assignments.assignments import find_assignment
 from bot.commands.assignments.submission_drafts import first_sent
@@ -17,7 +17,13 @@ from bot.core.bad_values import BadValue
 from bot.core.blocks import FactPair, facts
 from bot.core.dates import Calendar, elapsed
 from bot.core.i18n import _, percentage
-from bot.core.previews.effect_values import ForTeam, HandsInAfterCutoff, HandsInLate
+from bot.core.previews.effect_values import (
+    ForTeam,
+    HandsInAfterCutoff,
+    HandsInLate,
+    PlannedAttempt,
+    ReplacesAttempt,
+)
 from bot.core.previews.effects import Preview
 from bot.core.richtext import Content, bold
 from bot.replies.grade_lines import grade_points
@@ -58,7 +64,8 @@ async def next_attempt(
     earlier: Sequence[Submission] = []
     if has_files or assignment.submissions:
         earlier = await chat.lms.get_all(Submission)
-    replaced = newest_attempt(earlier, assignment)
+    replaced = _replaced_submission(earlier, assignment, preview)
+    planned = preview.planned_attempt
     lateness, held_after = preview.effect(HandsInLate), late_work.held_after(preview)
 
     due = chat.calendar.due(assignment.due)
@@ -69,9 +76,10 @@ async def next_attempt(
         warning.append(bold(late_work.notice_for_student(held_after)))
 
     recipients, notes = await _describe_team(chat, assignment, preview)
-    if lateness:
-        notes += await _late_days(chat, assignment.id, lateness.late_days)
-    notes += _late_for_teammates(assignment, preview)
+    if planned and lateness and lateness.late_days:
+        notes += _late_days(lateness.late_days, planned)
+    if planned and planned.may_cost_teammates:
+        notes.append(_("Each member's own due date and late days apply, so a teammate may lose points."))
     if held_after:
         notes += await _until_accepted(chat, assignment, replaced)
     else:
@@ -84,7 +92,7 @@ async def next_attempt(
         pairs.append((_("Late penalty"), _penalty(assignment, lateness, counts_from)))
     else:
         pairs.append((_("Due"), due))
-    headline = _hand_in_question(assignment, replaced)
+    headline = _hand_in_question(assignment, planned)
     return NextAttempt(assignment, preview, earlier, replaced, headline, warning, pairs, notes)
 
 
@@ -114,18 +122,26 @@ def takes_work(chat: Chat, assignment: Assignment) -> bool:
     return not assignment_rules.refusal(assignment, chat.calendar, first_sent(chat, assignment.id))
 
 
-def newest_attempt(submissions: Sequence[Submission], assignment: Assignment) -> Submission | None:
-    for submission in reversed(submissions):
-        if submission.assignment_id == assignment.id:
+def _replaced_submission(
+    submissions: Sequence[Submission], assignment: Assignment, preview: Preview
+) -> Submission | None:
+    """Returns the attempt that the preview names. So the card agrees with its headline, even if a teammate
+    has handed in since."""
+    replaces = preview.effect(ReplacesAttempt)
+    if replaces is None:
+        return None
+    for submission in submissions:
+        if submission.assignment_id == assignment.id and submission.attempt == replaces.attempt:
             return submission
     return None
 
 
-def _hand_in_question(assignment: Assignment, replaced: Submission | None) -> str:
-    """Returns the card's headline. Its number follows the replaced attempt, so both agree even if a teammate
-    has just handed in. Attempts that staff have set aside stay used."""
+def _hand_in_question(assignment: Assignment, planned: PlannedAttempt | None) -> str:
+    """Returns the card's headline."""
     title = assignment.label
-    attempt = max(replaced.attempt, assignment.submissions) + 1 if replaced else 1
+    if planned is None:
+        return _("Hand in {assignment}?", assignment=title)
+    attempt = planned.number
     if attempts_max := assignment.rules.attempts_max:
         return _(
             "Hand in {assignment}, attempt {attempt} of {attempts_max}?",
@@ -149,14 +165,10 @@ def _penalty(assignment: Assignment, lateness: HandsInLate, now: datetime) -> st
     )
 
 
-async def _late_days(chat: Chat, assignment_id: str, needed: int) -> list[str]:
-    """Names the days that the work takes, and those that remain. Earlier attempts may have taken some."""
-    own = next(iter(await chat.lms.get_all(LateDays)), None) if needed else None
-    if own is None:
-        return []
-    before = sum(each.days for each in own.spent if each.assignment_id == assignment_id)
-    after = replace(own, left=own.left - max(0, needed - before))
-    return [*late_days_spent(needed), _("Afterwards: {days}", days=left_line(after))]
+def _late_days(needed: int, planned: PlannedAttempt) -> list[str]:
+    """Names the free late days that the work takes, and those that remain."""
+    left = left_line(planned.late_days_left, planned.late_days_total)
+    return [*late_days_spent(needed), _("Afterwards: {days}", days=left)]
 
 
 def _advice_on_time(
@@ -200,16 +212,6 @@ async def _describe_team(chat: Chat, assignment: Assignment, preview: Preview) -
 def _invitation_note(team: Team) -> str:
     names = member_names(team.joined)
     return _("For you alone. To hand in with {names}, first join the team in /teams.", names=names)
-
-
-def _late_for_teammates(assignment: Assignment, preview: Preview) -> list[str]:
-    """Warns that a teammate may lose points, because the card shows only the sender's penalty."""
-    for_team = preview.effect(ForTeam)
-    if not for_team or len(for_team.students) < 2 or not assignment.rules.late:
-        return []
-    if preview.effect(HandsInLate) or (assignment.extended_due and assignment.past_due_for_class):
-        return [_("Each member's own due date and late days apply, so a teammate may lose points.")]
-    return []
 
 
 async def _replaced_attempt(chat: Chat, replaced: Submission | None, assignment: Assignment) -> list[str]:

@@ -204,7 +204,7 @@ def _student_row(days: LateDays) -> Row:
 
 def _balance(days: LateDays) -> tuple[str, Table]:
     spent = [(each.assignment_title, str(each.days)) for each in days.spent]
-    return left_line(days), Table((_("Assignment"), _("Days spent")), spent)
+    return left_line(days.left, days.days), Table((_("Assignment"), _("Days spent")), spent)
 
 
 async def _without_penalty(chat: Chat) -> list[str]:

@@ -21,7 +21,8 @@ def budget_changed(event: Event, rules: CourseRules, calendar: Calendar) -> Noti
 
 @router.notification(LateDays, lms.EVENT_KIND_LATE_DAYS_GRANTED)
 def granted(event: Event, days: LateDays, calendar: Calendar) -> Notice:
-    return Notice(_("An instructor has changed your late days"), left_line(days), menu_button("latedays"))
+    left = left_line(days.left, days.days)
+    return Notice(_("An instructor has changed your late days"), left, menu_button("latedays"))
 
 
 @router.notification(CourseRules, lms.EVENT_KIND_LETTERS_CHANGED)

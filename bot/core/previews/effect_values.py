@@ -18,6 +18,14 @@ class ForTeam:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class PlannedAttempt:
+    number: int = 0
+    late_days_left: int = 0
+    late_days_total: int = 0
+    may_cost_teammates: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class HandsInLate:
     percent: int = 0
     late_days: int = 0

@@ -17,6 +17,7 @@ from cachetools import LRUCache
 from bot.core.context import using
 from bot.core.i18n import LazyText, _
 from bot.core.messages import Button
+from bot.core.previews.effect_values import PlannedAttempt
 from bot.core.previews.findings import DoubtfulFile
 from bot.core.previews.score_changes import ScoreChanges
 from bot.core.previews.write_reports import WriteReport
@@ -55,6 +56,8 @@ class Preview:
     reports: tuple[WriteReport, ...] = ()
     """One for each write by staff."""
     doubtful_files: tuple[DoubtfulFile, ...] = ()
+    planned_attempt: PlannedAttempt | None = None
+    """For a hand-in, unless the nodes would refuse it."""
 
     @property
     def digest(self) -> int:

@@ -80,13 +80,22 @@ class LateDays:
     def extra_of(self, student: str) -> int:
         return self._extra.get(student, 0)
 
+    def total(self, student: str) -> int:
+        return self.budget.days + self.extra_of(student)
+
     def left(self, student: str) -> int:
-        return self.budget.days + self.extra_of(student) - sum(self.spent(student).values())
+        return self.total(student) - sum(self.spent(student).values())
+
+    def assume(self, assignment: Assignment, student: str, due_ms: int, time_ms: int) -> None:
+        """Lets an attempt at this time count, in place of the student's other attempts at the assignment."""
+        attempts = self._counting_attempts[student] | {assignment.number: (time_ms, due_ms, assignment)}
+        oldest_first = sorted(attempts, key=lambda number: (attempts[number][0], number))
+        self._counting_attempts[student] = {number: attempts[number] for number in oldest_first}
 
     def spent(self, student: str, without: int = 0, before_ms: float = inf) -> Mapping[int, int]:
         """The days spent on each assignment, by its number and in the order of spending. Leaves out the
         assignment numbered `without`, and work that was handed in after `before_ms`."""
-        spent, left = {}, self.budget.days + self.extra_of(student)
+        spent, left = {}, self.total(student)
         for number, (time_ms, due_ms, assignment) in self._counting_attempts[student].items():
             if number != without and (time_ms, number) < (before_ms, without):
                 _, days = _cost(assignment, due_ms, time_ms, self._within_limit(assignment, left))
@@ -105,7 +114,7 @@ class LateDays:
     def days_available(self, assignment: Assignment, student: str, time_ms: float = inf) -> int:
         """The days that an attempt at this time can spend, in place of the student's other attempts."""
         spent = sum(self.spent(student, assignment.number, time_ms).values())
-        return self._within_limit(assignment, self.budget.days + self.extra_of(student) - spent)
+        return self._within_limit(assignment, self.total(student) - spent)
 
     def lateness(self, assignment: Assignment, student: str, dates: DueDates, time_ms: int) -> lms.Lateness:
         """How late an attempt at this time is, and what that costs. The attempt need not exist."""

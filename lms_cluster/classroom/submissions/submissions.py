@@ -176,10 +176,19 @@ class PlannedAttempt(NamedTuple):
     def is_held(self) -> bool:
         return self.is_after_cutoff or bool(self.held_after)
 
+    @property
+    def team_time_ms(self) -> int:
+        """The time that decides which teammates get the work."""
+        return self.sent_ms if self.is_after_cutoff else self.time.counted_ms
+
+    @property
+    def shown_time_ms(self) -> int:
+        """The time whose lateness the author confirms. A first attempt replaces nothing, so it is stored even
+        if an instructor has to accept its time."""
+        return self.time.counted_ms if self.earlier else self.time.claimed_ms
+
     def lateness_to_confirm(self, student: str) -> lms.Lateness:
-        """A first attempt replaces nothing, so it is stored even if an instructor has to accept its time."""
-        time_ms = self.time.counted_ms if self.earlier else self.time.claimed_ms
-        return self.days.lateness(self.assignment, student, self.dates, time_ms)
+        return self.days.lateness(self.assignment, student, self.dates, self.shown_time_ms)
 
 
 def plan_attempt(data: lms.NewSubmission, context: ApplyContext) -> PlannedAttempt:

@@ -202,7 +202,7 @@ def _items(students: Sequence[User], past_term: int) -> list[lms.Item]:
         balance = lms.LateDays(
             student=name,
             student_name=shown_name(student),
-            days=days.budget.days + days.extra_of(name),
+            days=days.total(name),
             extra=days.extra_of(name),
             left=days.left(name),
         )

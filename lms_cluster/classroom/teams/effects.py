@@ -1,6 +1,6 @@
 """The effects of handing in, which can concern a whole team, and of grading and changing teams."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from itertools import groupby
 
 from lms_cluster.classroom.assignments.assignments import existing_assignment
@@ -10,7 +10,7 @@ from lms_cluster.classroom.grading.effects import grade_effects
 from lms_cluster.classroom.grading.grades import existing_submission
 from lms_cluster.classroom.standing.stored_grades import grades_of
 from lms_cluster.classroom.submissions.claims import piece_of
-from lms_cluster.classroom.submissions.submissions import newest_submission, plan_attempt
+from lms_cluster.classroom.submissions.submissions import PlannedAttempt, newest_submission, plan_attempt
 from lms_cluster.classroom.teams.team_submissions import (
     gets_new_work,
     joined_members,
@@ -39,6 +39,23 @@ def _grade_team_effects(data: lms.NewTeamGrade, context: ApplyContext) -> Iterat
 @effects_of("submit")
 def _submit_effects(data: lms.NewSubmission, context: ApplyContext) -> Iterator[Effect]:
     planned, author = plan_attempt(data, context), context.author.username
+    return attempt_effects(planned, author, team_recipients(planned, author))
+
+
+def team_recipients(planned: PlannedAttempt, author: str) -> list[str] | None:
+    """Returns the members who get the work, with its author. None if the author has no team."""
+    team = team_of(planned.assignment, author)
+    if team is None:
+        return None
+    return [
+        member
+        for member in joined_members(team)
+        if member == author or gets_new_work(planned.assignment, member, author, planned.team_time_ms)
+    ]
+
+
+def attempt_effects(planned: PlannedAttempt, author: str, members: Sequence[str] | None) -> Iterator[Effect]:
+    """Yields the effects of handing in. `members` is the result of `team_recipients`."""
     assignment, earlier, lateness = planned.assignment, planned.earlier, planned.lateness_to_confirm(author)
     if planned.is_after_cutoff:
         yield AFTER_CUTOFF
@@ -51,14 +68,8 @@ def _submit_effects(data: lms.NewSubmission, context: ApplyContext) -> Iterator[
         yield Effect("SPENDS_LAST_ATTEMPT")
     if lateness.late:
         yield Effect("HANDS_IN_LATE", percent=lateness.percent, late_days=lateness.late_days)
-    if (team := team_of(assignment, author)) is None:
+    if members is None:
         return
-    time_ms = planned.sent_ms if planned.is_after_cutoff else planned.time.counted_ms
-    members = [
-        each
-        for each in joined_members(team)
-        if each == author or gets_new_work(assignment, each, author, time_ms)
-    ]
     yield Effect("FOR_TEAM", students=members)
     for member in members:
         own = newest_submission(assignment, member)

@@ -210,3 +210,24 @@ async def test_who_joins_after_handing_in_alone_is_told_that_their_own_work_coun
     await ada.run("team", assignment=assignment, partners="linus")
     joined = await linus.run("team", assignment="T1", partners="join")
     assert "Your own submission counts for you" in joined.text.plain
+
+
+async def test_no_teammate_is_said_to_lose_points_before_the_date_of_a_members_section(
+    chat: Chats, clock: Clock
+) -> None:
+    grace, ada = await chat("grace"), await chat("ada")
+    due, late = clock() + timedelta(hours=1), LatePolicy(10, timedelta(days=1))
+    await grace.run("newassignment", title="Clocks", points=10, due=due, late=late)
+    await set_teams(chat, "A1", "ada linus")
+    await grace.run("sections", section="B", add=["ada"])
+    await grace.run("extend", assignment="A1", student="b", due=due + timedelta(hours=2))
+
+    async def warns() -> bool:
+        shown = await card(ada, "submit", assignment="A1", text="Ticks.")
+        return "a teammate may lose points" in shown.reply.text.plain
+
+    clock.pass_by(timedelta(hours=2))
+    assert not await warns()
+    await grace.run("extend", assignment="A1", student="ada", due=due + timedelta(days=1))
+    clock.pass_by(timedelta(hours=2))
+    assert await warns()

@@ -4,6 +4,7 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
+from lms_cluster.classroom.state_machine import read_effects
 from lms_cluster.classroom.times import DAY_MS, HOUR_MS, changes_in
 from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.assignments.summer_time import SUMMER_ENDS_MS
@@ -142,3 +143,18 @@ def test_an_attempt_that_no_longer_counts_returns_its_day(course: Course) -> Non
         course.now_ms += DAY_MS
         course.submission("ann", task)
         assert days_of(course).left == left
+
+
+def test_a_preview_names_the_attempt_and_the_days_that_the_write_then_has(course: Course) -> None:
+    set_budget(course, 5)
+    first, second = publish(course), publish(course)
+    course.now_ms += 2 * HOUR_MS
+    for task, attempt, left in ((first, 1, 4), (second, 1, 2), (first, 2, 0)):
+        new = lms.NewSubmission(assignment_id=task, text="Mine.")
+        with course.classroom.reading():
+            preview = read_effects(course.command("ann", preview_effects=True, submit=new)).preview
+        planned = lms.PlannedAttempt(number=attempt, late_days_left=left, late_days_total=5)
+        assert preview.planned_attempt == planned
+        stored = course.accepted("ann", submit=new, effects_digest=preview.digest).item.submission
+        assert (stored.attempt, days_of(course).left) == (attempt, left)
+        course.now_ms += DAY_MS
