@@ -831,6 +831,7 @@ from protos.lms.teams_pb2 import Team as Team
 from protos.lms.teams_pb2 import TeamMember as TeamMember
 from protos.lms.teams_pb2 import TeamRatings as TeamRatings
 from protos.lms.teams_pb2 import TeammateScore as TeammateScore
+from protos.lms.teams_pb2 import WithoutTeam as WithoutTeam
 from protos.lms.texts_pb2 import Text as Text
 from protos.lms.texts_pb2 import TextEdit as TextEdit
 from protos.lms.threads_pb2 import FORUM_MODE_HELD as FORUM_MODE_HELD
@@ -2365,6 +2366,7 @@ class PostResponse(_message.Message):
     EFFECTS_FIELD_NUMBER: _builtins.int
     ITEMS_FIELD_NUMBER: _builtins.int
     TEAMMATES_FIELD_NUMBER: _builtins.int
+    WITHOUT_TEAM_FIELD_NUMBER: _builtins.int
     TERM_EFFECTS_FIELD_NUMBER: _builtins.int
     MISSING_FILES_FIELD_NUMBER: _builtins.int
     SKIPPED_FILES_FIELD_NUMBER: _builtins.int
@@ -2432,6 +2434,10 @@ class PostResponse(_message.Message):
     @_builtins.property
     def teammates(self) -> _containers.RepeatedCompositeFieldContainer[_effect_values_pb2.Person]:
         """For an extension, a granted request and another attempt: the other members of the team who have got it too."""
+
+    @_builtins.property
+    def without_team(self) -> _teams_pb2.WithoutTeam:
+        """For a dry run of NewTeams with PostRequest.preview_effects."""
 
     @_builtins.property
     def term_effects(self) -> _course_pb2.TermEffects:
@@ -2510,6 +2516,7 @@ class PostResponse(_message.Message):
         effects: _assignments_pb2.AssignmentEffects | None = ...,
         items: _abc.Iterable[Global___Item] | None = ...,
         teammates: _abc.Iterable[_effect_values_pb2.Person] | None = ...,
+        without_team: _teams_pb2.WithoutTeam | None = ...,
         term_effects: _course_pb2.TermEffects | None = ...,
         missing_files: _abc.Iterable[_builtins.str] | None = ...,
         skipped_files: _abc.Iterable[_builtins.str] | None = ...,
@@ -2525,9 +2532,9 @@ class PostResponse(_message.Message):
         read: _abc.Iterable[Global___GetResponse] | None = ...,
         publication: _publishing_pb2.PublicationResult | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["course_details", b"course_details", "effects", b"effects", "hidden_grades", b"hidden_grades", "item", b"item", "piece", b"piece", "preview", b"preview", "publication", b"publication", "rating_grades", b"rating_grades", "report", b"report", "resume", b"resume", "score_changes", b"score_changes", "term_effects", b"term_effects", "test_run", b"test_run", "unread", b"unread"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["course_details", b"course_details", "effects", b"effects", "hidden_grades", b"hidden_grades", "item", b"item", "piece", b"piece", "preview", b"preview", "publication", b"publication", "rating_grades", b"rating_grades", "report", b"report", "resume", b"resume", "score_changes", b"score_changes", "term_effects", b"term_effects", "test_run", b"test_run", "unread", b"unread", "without_team", b"without_team"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["added", b"added", "changed", b"changed", "changes", b"changes", "conflicts", b"conflicts", "course_details", b"course_details", "drafts_digest", b"drafts_digest", "effects", b"effects", "findings", b"findings", "hidden_grades", b"hidden_grades", "index", b"index", "item", b"item", "items", b"items", "link_codes", b"link_codes", "missing_files", b"missing_files", "piece", b"piece", "preview", b"preview", "publication", b"publication", "rating_grades", b"rating_grades", "read", b"read", "released", b"released", "report", b"report", "resume", b"resume", "score_changes", b"score_changes", "skipped_count", b"skipped_count", "skipped_files", b"skipped_files", "teammates", b"teammates", "term", b"term", "term_effects", b"term_effects", "test_run", b"test_run", "unchanged", b"unchanged", "undo", b"undo", "unread", b"unread"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["added", b"added", "changed", b"changed", "changes", b"changes", "conflicts", b"conflicts", "course_details", b"course_details", "drafts_digest", b"drafts_digest", "effects", b"effects", "findings", b"findings", "hidden_grades", b"hidden_grades", "index", b"index", "item", b"item", "items", b"items", "link_codes", b"link_codes", "missing_files", b"missing_files", "piece", b"piece", "preview", b"preview", "publication", b"publication", "rating_grades", b"rating_grades", "read", b"read", "released", b"released", "report", b"report", "resume", b"resume", "score_changes", b"score_changes", "skipped_count", b"skipped_count", "skipped_files", b"skipped_files", "teammates", b"teammates", "term", b"term", "term_effects", b"term_effects", "test_run", b"test_run", "unchanged", b"unchanged", "undo", b"undo", "unread", b"unread", "without_team", b"without_team"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -810,6 +810,7 @@ from protos.lms.teams_pb2 import Team as Team
 from protos.lms.teams_pb2 import TeamMember as TeamMember
 from protos.lms.teams_pb2 import TeamRatings as TeamRatings
 from protos.lms.teams_pb2 import TeammateScore as TeammateScore
+from protos.lms.teams_pb2 import WithoutTeam as WithoutTeam
 from protos.lms.texts_pb2 import Text as Text
 from protos.lms.texts_pb2 import TextEdit as TextEdit
 from protos.lms.threads_pb2 import FORUM_MODE_HELD as FORUM_MODE_HELD

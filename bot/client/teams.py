@@ -2,10 +2,12 @@
 
 import base64
 from collections.abc import Sequence
+from dataclasses import replace
 
 from bot.client.derived import Team
 from bot.client.reading import item_of
-from bot.client.types import Receipt, to_text
+from bot.client.types import Receipt, from_message, to_text
+from bot.client.values import WithoutTeam
 from bot.client.writing import Calls, post_request, receipt
 from protos import lms_pb2
 
@@ -32,4 +34,5 @@ class TeamCalls(Calls):
         new = lms_pb2.NewTeams.FromString(base64.b64decode(change))
         response = await self._post(post_request(request_id, new))
         teams = tuple(item_of(Team, item) for item in response.items)
-        return receipt(response, teams)
+        without_team = from_message(WithoutTeam, response.without_team)
+        return replace(receipt(response, teams), without_team=without_team)

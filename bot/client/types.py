@@ -16,7 +16,7 @@ from google.protobuf.message import Message
 from google.protobuf.timestamp_pb2 import Timestamp
 
 from bot.client import derived, values
-from bot.client.values import File, TestRun
+from bot.client.values import File, TestRun, WithoutTeam
 from bot.core.i18n import AnyText, LazyText
 from bot.core.previews import effect_values
 from bot.core.previews.effects import Effect
@@ -85,6 +85,8 @@ class Receipt[T]:
     """For a write that concerns many rows, such as grades: how many have changed."""
     teammates: tuple[effect_values.Person, ...] = ()
     """For an extension or another attempt: the other members of the team who have got it too."""
+    without_team: WithoutTeam | None = None
+    """For a preview of teams: the students who would have no partner."""
     report: WriteReport = WriteReport()  # noqa: RUF009 -- it is frozen
 
 

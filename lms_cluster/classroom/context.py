@@ -62,6 +62,8 @@ class ApplyContext:
     """The time of the same request that was refused because its effects had changed; 0 if there is none."""
     is_last_press: bool = False
     """Whether no other work of the author for that assignment was refused in this way since."""
+    is_preview: bool = False
+    """One node runs the command and stores nothing, so its response may also use the rules of reads."""
     detail: str = ""
     """Details for the audit record."""
     action: str = ""

@@ -88,6 +88,7 @@ def _in_context(
     context.work_arrived_ms, context.work_shown_ms = command.work_arrived_ms, command.work_shown_ms
     context.agreed_dates = tuple(command.agreed_dates)
     context.follows_solution = command.follows_solution
+    context.is_preview = command.preview_effects
     if command.refused_request_id and kind == "submit":
         context.pressed_ms, context.is_last_press = refused_press(command, context)
     with (

@@ -186,6 +186,33 @@ class NewTeams(_message.Message):
 Global___NewTeams: _TypeAlias = NewTeams  # noqa: Y015
 
 @_typing.final
+class WithoutTeam(_message.Message):
+    """The students who would have no partner after NewTeams, apart from those whom it names."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NAMES_FIELD_NUMBER: _builtins.int
+    COUNT_FIELD_NUMBER: _builtins.int
+    count: _builtins.int
+    @_builtins.property
+    def names(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The first 20, by family name. A namesake's name ends with the username."""
+
+    def __init__(
+        self,
+        *,
+        names: _abc.Iterable[_builtins.str] | None = ...,
+        count: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["count", b"count", "names", b"names"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___WithoutTeam: _TypeAlias = WithoutTeam  # noqa: Y015
+
+@_typing.final
 class NewTeamRating(_message.Message):
     """A student rates members of their team, including themselves. Other scores stay. They count once the whole team is rated."""
 

@@ -326,4 +326,5 @@ __all__ = [
     "Week",
     "WeekItem",
     "WhyNoTotal",
+    "WithoutTeam",
 ]

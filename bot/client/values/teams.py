@@ -118,3 +118,9 @@ class TeammateScore:
     student: str = ""
     criterion: int = 0
     score: int = 0
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class WithoutTeam:
+    names: tuple[str, ...] = ()
+    count: int = 0

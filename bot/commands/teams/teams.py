@@ -3,7 +3,7 @@
 import asyncio
 import re
 import unicodedata
-from collections.abc import Sequence, Set
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from random import SystemRandom
@@ -15,7 +15,6 @@ from bot.arguments.sections import SECTION, by_section
 from bot.arguments.titles import id_of, items_of
 from bot.chat import Chat
 from bot.client import (
-    PAGE_SIZE,
     Assignment,
     ListSlice,
     LmsClient,
@@ -283,7 +282,8 @@ async def preview_teams(chat: Chat, values: SetTeamsArgs) -> Card:
     wanted = await _read_teams(chat, values, sheet)
     teams, team_max = wanted.teams, values["size"] or wanted.team_max
     prepared = team_change(assignment.id, teams, team_max, wanted.names)
-    changed = (await _send_teams(chat, chat.lms.previewing, values, prepared)).item
+    preview = await _send_teams(chat, chat.lms.previewing, values, prepared)
+    changed, alone = preview.item, preview.without_team
     title = assignment.label
     buttons: list[Button] = []
     if teams or team_max is None:
@@ -293,7 +293,7 @@ async def preview_teams(chat: Chat, values: SetTeamsArgs) -> Card:
             len(changed),
             assignment=title,
         )
-        without = await _left_without_team(chat, assignment.id, changed)
+        without = _without_team(alone.names, alone.count) if alone else []
         details: Sequence[Content] = [
             *_describe(changed),
             *([describe_draw(teams)] if values["random"] else []),
@@ -478,33 +478,6 @@ async def _teams_of_assignment(chat: Chat, assignment_id: str, argument: str) ->
             argument, _("{assignment} has no teams.", assignment=phrases.item_label(assignment_id))
         )
     return _Wanted(team_max=other.team_max)
-
-
-async def _left_without_team(chat: Chat, assignment_id: str, changed: Sequence[Team]) -> list[str]:
-    """A line with the students who would be in no team, or none. `changed` are the new teams."""
-    members = {member.username for team in changed for member in team.joined}
-    found = await chat.lms.get_for(Team, members, assignment_id=assignment_id)
-    old_teams = [team.joined for team in found if len(team.joined) > 1]
-    staying = [[each for each in team if each.username not in members] for team in old_teams]
-    abandoned = {team[0].username: team[0].display_name for team in staying if len(team) == 1}
-    newcomers = members - {each.username for team in old_teams for each in team}
-    names, count = await _alone(chat, assignment_id, newcomers)
-    names |= abandoned
-    return _without_team(sorted(names.values(), key=by_family_name), count + len(abandoned))
-
-
-async def _alone(chat: Chat, assignment_id: str, excluded: Set[str]) -> tuple[dict[str, str], int]:
-    """The names of at least the first NAMES_SHOWN students without a partner, by user name, and the
-    number of all. `excluded`: students without a partner who do not count."""
-    names: dict[str, str] = {}
-    needed = NAMES_SHOWN + len(excluded)
-    for skip in range(0, needed, PAGE_SIZE):
-        part = ListSlice(skip, min(PAGE_SIZE, needed - skip), by_family_name=True)
-        alone = await chat.lms.get_part(
-            User, part, enabled_role=Role.STUDENT.value, without_team=assignment_id
-        )
-        names |= {user.username: user.name for user in alone.items if user.username not in excluded}
-    return names, alone.total - len(excluded)
 
 
 def member_names(members: Sequence[TeamMember]) -> str:

@@ -9,7 +9,7 @@ from documents.language.name_order import by_family_name
 from documents.language.person_names import person_fit
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import existing_assignment
-from lms_cluster.classroom.context import Search, without_index
+from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.mail.notifications import is_unsubscribed
 from lms_cluster.classroom.mail.outbox import has_refused_mail
@@ -30,6 +30,7 @@ from lms_cluster.classroom.permissions import ADMINISTRATOR, EVERYONE, STAFF, ro
 from lms_cluster.classroom.quizzes.attempt_rows import timed_attempts
 from lms_cluster.classroom.quizzes.open_questions import anybody_may_have_begun
 from lms_cluster.classroom.standing.expectations import is_settled, not_expected_to_do
+from lms_cluster.classroom.teams.partners import with_partners
 from lms_cluster.classroom.times import timestamp
 from protos import lms_pb2 as lms
 from storage.state.connection import PARAMETER, CompiledSelect
@@ -38,7 +39,6 @@ from storage.state.models.people import FormerUsername, User
 from storage.state.models.personal_messages import with_unmatched_answers
 from storage.state.models.quizzes import OpenQuestion, QuizAnswer
 from storage.state.models.submissions import Submission
-from storage.state.models.teams import Team, TeamMember
 from storage.state.models.threads import Thread
 from storage.state.sets import among, records, values
 
@@ -99,8 +99,9 @@ def find_users(search: Search) -> list[lms.Item]:
     past_term = search.filter.past_term
     if assignment_id := search.filter.without_team:
         COLLECTIONS[lms.KIND_TEAM].require_role(search.principal)
-        past_term = existing_assignment(assignment_id).past_term
-        query = query.where(User.username.not_in(_with_partners(assignment_id, past_term)))
+        assignment = existing_assignment(assignment_id)
+        past_term = assignment.past_term
+        query = query.where(User.username.not_in(with_partners(assignment)))
     if assignment_id := search.filter.without_work:
         COLLECTIONS[lms.KIND_SUBMISSION].require_role(search.principal)
         assignment = existing_assignment(assignment_id)
@@ -201,19 +202,6 @@ def _is_enabled(role: lms.Role.ValueType, past_term: int) -> Expression:
     elif role == lms.ROLE_INSTRUCTOR:
         has_role |= User.role == lms.ROLE_ASSISTANT
     return has_role & (User.disabled == 0)
-
-
-def _with_partners(assignment_id: str, past_term: int) -> ModelSelect[TeamMember]:
-    """Selects the usernames of the students with a partner in the class."""
-    joined = (
-        TeamMember.select(TeamMember.student)
-        .join(User)
-        .join_from(TeamMember, Team)
-        .where((Team.assignment == ids.ASSIGNMENT.number(assignment_id)) & (TeamMember.joined == 1))
-        .where(is_in_class(past_term))
-    )
-    teams = joined.select(TeamMember.team).group_by(TeamMember.team).having(fn.COUNT(TeamMember.student) > 1)
-    return joined.where(without_index(TeamMember.team).in_(teams))
 
 
 def _page(query: ModelSelect[User], words: list[str], search: Search) -> Iterable[User]:

@@ -36,6 +36,7 @@ from lms_cluster.classroom.rules_versions import (
     SEPARATE_WORK_VERSION,
 )
 from lms_cluster.classroom.submissions.submissions import can_submit
+from lms_cluster.classroom.teams.partners import without_team
 from lms_cluster.classroom.teams.team_submissions import (
     gets_new_work,
     joined_members,
@@ -208,8 +209,10 @@ def set_teams(data: lms.NewTeams, context: ApplyContext) -> lms.PostResponse:
     items = _set_teams(assignment, data.teams, context)
     details = [ids.ASSIGNMENT.id(assignment.number)]
     details += [f"team_max={data.team_max}"] if data.HasField("team_max") else []
-    details += [username for new in data.teams for username in new.members]
-    context.detail = ", ".join(details)
+    members = [username for new in data.teams for username in new.members]
+    context.detail = ", ".join([*details, *members])
+    if context.is_preview:
+        return context.accepted(items=items, without_team=without_team(assignment, set(members)))
     return context.accepted(items=items)
 
 

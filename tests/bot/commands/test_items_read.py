@@ -20,7 +20,6 @@ from bot.client import (
     team_change,
 )
 from bot.commands.grading.rubric_input import Marks
-from bot.commands.teams import teams
 from bot.core.declarations.confirmation import PREPARED, Card
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
@@ -188,10 +187,7 @@ async def test_more_students_than_fit_into_one_request(
     )
 
 
-async def test_the_students_without_a_team_are_counted_beyond_those_shown(
-    grace: Chat, clock: Clock, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr(teams, "PAGE_SIZE", 9)
+async def test_the_students_without_a_team_are_counted_beyond_those_shown(grace: Chat, clock: Clock) -> None:
     await grace.run("newassignment", title="Logs", points=10, due=clock() + timedelta(days=1))
     await confirmed(grace, "setteams", assignment="A2", teams="ada s39")
     shown = await confirmed(grace, "setteams", assignment="A2", teams="s00 s39, s01 s02")

@@ -231,3 +231,10 @@ async def test_no_teammate_is_said_to_lose_points_before_the_date_of_a_members_s
     await grace.run("extend", assignment="A1", student="ada", due=due + timedelta(days=1))
     clock.pass_by(timedelta(hours=2))
     assert await warns()
+
+
+async def test_the_card_names_the_members_of_teams_that_end_with_the_size(chat: Chats, clock: Clock) -> None:
+    assignment = await assign(chat, clock)
+    await set_teams(chat, assignment, "ada linus")
+    shown = await card(await chat("grace"), "setteams", assignment=assignment, all=[["edsger"]], size=1)
+    assert "Not in a team: Ada, Linus" in shown.reply.text.plain
