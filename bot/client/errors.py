@@ -8,7 +8,7 @@ from bot.client.node_versions import NODES_OUTDATED, NodesOutdated
 from bot.client.types import (
     translation,
 )
-from bot.core.errors import LmsError
+from bot.core.errors import FieldError, LmsError
 from bot.core.i18n import N_
 from protos.errors import ERRORS, FIELD_ERRORS
 from protos.shared.keepalive import TRANSPORT_FAILURES
@@ -63,7 +63,22 @@ def lms_error(failure: grpc.aio.AioRpcError) -> LmsError:
             for place, violation in enumerate(bad_request.field_violations)
         },
         retry.retry_delay.ToTimedelta().total_seconds(),
+        _field_errors(bad_request, info),
     )
+
+
+def _field_errors(
+    bad_request: error_details_pb2.BadRequest, info: error_details_pb2.ErrorInfo
+) -> dict[str, FieldError]:
+    """Returns the reason and the values of each violation, by its field."""
+    errors = {}
+    for place, violation in enumerate(bad_request.field_violations):
+        suffix, values = f"-{place}", {}
+        for key, value in info.metadata.items():
+            if key.endswith(suffix):
+                values[key.removesuffix(suffix)] = value
+        errors[violation.field] = FieldError(violation.reason, values)
+    return errors
 
 
 def unexpected_answer() -> LmsError:

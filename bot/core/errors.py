@@ -3,6 +3,7 @@
 import re
 from collections.abc import Awaitable, Iterator, Mapping
 from contextlib import contextmanager
+from dataclasses import dataclass
 
 from bot.core.i18n import AnyText
 from bot.core.phrases import capitalize
@@ -10,6 +11,16 @@ from bot.core.references import plain_titles
 from protos.shared.logs import Logger
 
 log = Logger(__name__)
+
+
+@dataclass(frozen=True, slots=True)
+class FieldError:
+    """Why the classroom has refused a field, for a command that explains it in its own words."""
+
+    reason: str
+    """A key of FIELD_ERRORS in protos/errors/."""
+    values: Mapping[str, str]
+    """The values of its sentence. Times are in ISO 8601."""
 
 
 class LmsError(Exception):
@@ -22,6 +33,7 @@ class LmsError(Exception):
         message: AnyText,
         violations: Mapping[str, AnyText] | None = None,
         retry_after: float = 0.0,
+        field_errors: Mapping[str, FieldError] | None = None,
     ) -> None:
         """`code` is the gRPC status, for example "NOT_FOUND", and `reason` a key of protos/errors/.
 
@@ -34,6 +46,7 @@ class LmsError(Exception):
         self.message = message
         self.violations = violations or {}
         self.retry_after = retry_after
+        self.field_errors = field_errors or {}
 
     def __str__(self) -> str:
         """The text for logs and the command line. A reply shows `message`, whose references become titles."""

@@ -1,6 +1,7 @@
 """/extend and /allowattempt: a later due date, or another attempt, for one student and their team."""
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import Literal, TypedDict
@@ -54,7 +55,7 @@ from bot.core.declarations.confirmation import Card, Confirmation
 from bot.core.declarations.inputs import Input, Kind
 from bot.core.declarations.naming import People
 from bot.core.declarations.roles import MAY_EXTEND
-from bot.core.errors import BadArgument, unless_failed
+from bot.core.errors import BadArgument, ignoring, unless_failed
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role
 from bot.core.phrases import names_together
@@ -118,8 +119,14 @@ async def extension_warnings(chat: Chat, assignment: Assignment, student: str, d
 async def preview_extension(chat: Chat, values: ExtendArgs) -> Reply | Card:
     assignment = await find_assignment(chat, values["assignment"])
     due = await new_due(chat, values)
-    if due < assignment.everybodys_due:
-        raise _before_everybodys(chat, assignment, due)
+    with _explaining_refused_date(chat, assignment, due):
+        return await _preview_new_date(chat, values, assignment, due)
+
+
+async def _preview_new_date(
+    chat: Chat, values: ExtendArgs, assignment: Assignment, due: datetime
+) -> Reply | Card:
+    """Builds the card for a list of students, a section, or one student."""
     chosen, *others = values["student"].split(",")
     takes_back = values["due"] == USUAL
     if others:
@@ -181,17 +188,31 @@ def _recipients(preview: Preview, student: str) -> str:
     return names_together([member.name for member in team.students] if team else [student])
 
 
-def _before_everybodys(chat: Chat, assignment: Assignment, given: datetime) -> LmsError:
-    return BadArgument(
-        "due",
-        _(
-            "{given} is too early: {assignment} is due {due} for everyone. Give a later date, for "
-            "example {later}; +3d means three days from today.",
-            given=chat.calendar.deadline(given),
-            assignment=assignment.label,
-            due=chat.calendar.deadline(assignment.everybodys_due),
-            later=chat.calendar.canonical(assignment.everybodys_due + timedelta(days=3)),
-        ),
+@contextmanager
+def _explaining_refused_date(chat: Chat, assignment: Assignment, given: datetime | None) -> Iterator[None]:
+    """Explains in the user's time zone why the nodes refuse the new due date, and asks for it again."""
+    try:
+        yield
+    except LmsError as error:
+        refused = error.field_errors.get("due")
+        if refused and refused.reason == "NEEDED_AFTER_CUTOFF":
+            when = chat.calendar.deadline(datetime.fromisoformat(refused.values["cutoff"]))
+            why = _("{assignment} closed on {when}.", assignment=assignment.label, when=when)
+        elif given and refused and refused.reason in {"EXTENSION_BEFORE_DUE", "SECTION_DUE_EARLIER"}:
+            why = _too_early(chat, assignment, given, datetime.fromisoformat(refused.values["due"]))
+        else:
+            raise
+        raise BadArgument("due", why) from error
+
+
+def _too_early(chat: Chat, assignment: Assignment, given: datetime, class_due: datetime) -> str:
+    return _(
+        "{given} is too early: {assignment} is due {due} for everyone. Give a later date, for "
+        "example {later}; +3d means three days from today.",
+        given=chat.calendar.deadline(given),
+        assignment=assignment.label,
+        due=chat.calendar.deadline(class_due),
+        later=chat.calendar.canonical(class_due + timedelta(days=3)),
     )
 
 
@@ -268,27 +289,24 @@ def _extra_attempt(values: AllowAttemptArgs) -> NewExtraAttempt:
     )
 
 
+async def _require_no_attempt_left(chat: Chat, request: NewExtraAttempt) -> None:
+    """Raises LmsError ATTEMPTS_LEFT if the student only needs more time. The nodes say so only for a request
+    without a date: with one, they would grant an extension that cannot be undone."""
+    with collecting_previews(), ignoring("INVALID_FIELD"):
+        await chat.lms.previewing.post(chat.request_id, replace(request, due=None))
+
+
 async def preview_attempt(chat: Chat, values: AllowAttemptArgs) -> Reply:
     assignment = await chat.lms.assignment_for(values["assignment"], values["student"])
     student, due = await student_name(chat, values["student"]), values["due"]
     title = assignment.label
     if assignment.access in {Access.ON_PAPER, Access.NOT_OPEN}:
         raise BadValue(refusal(assignment, chat.calendar))
-    may_be_held = assignment.past_due and not assignment.questions
-    if assignment.can_hand_in and not may_be_held:
-        raise BadValue(
-            _(
-                "{student} can still hand in {assignment}. For more time, use /extend.",
-                student=student,
-                assignment=title,
-            )
-        )
-    if assignment.closed_since and not due:
-        when = chat.calendar.deadline(assignment.closes or assignment.due)
-        raise BadArgument("due", _("{assignment} closed on {when}.", assignment=title, when=when))
-    if due and due < assignment.everybodys_due:
-        raise _before_everybodys(chat, assignment, due)
-    preview = await _preview(chat, _extra_attempt(values))
+    request = _extra_attempt(values)
+    if request.due:
+        await _require_no_attempt_left(chat, request)
+    with _explaining_refused_date(chat, assignment, request.due):
+        preview = await _preview(chat, request)
     used = preview.effect(UsedAttempts)
     is_late = not due and assignment.past_due
     when = chat.calendar.due(due or assignment.due)

@@ -54,6 +54,9 @@ def new_date_line(chat: Chat, due: datetime) -> str:
 
 
 async def preview_for(chat: Chat, assignment: Assignment, section: Section, due: datetime) -> Reply:
+    await chat.lms.previewing.post(
+        chat.request_id, NewSectionDue(assignment_id=assignment.id, sections=[section.id], due=due)
+    )
     question = _(
         "Give {section} its own due date for {assignment}?", section=section.id, assignment=assignment.label
     )

@@ -146,3 +146,36 @@ async def test_taking_back_the_extensions_of_a_list_names_the_dates_of_sections(
     assert f"1 student has until Wed 4 Nov 2026 13:00 CET for Clocks\n{of_section}" in reply.text.plain
     reply = await grace.run("extend", assignment="A1", student="edsger,linus", due="usual")
     assert "1 student has until Sun 8 Nov 2026 13:00 CET for Clocks\n1 student is" in reply.text.plain
+
+
+@pytest.mark.parametrize(
+    ("command", "student"),
+    [("extend", "ada"), ("extend", "ada,linus"), ("extend", "b"), ("allowattempt", "ada")],
+)
+async def test_a_date_before_that_of_the_class_is_asked_for_again(
+    grace: Chat, clock: Clock, command: str, student: str
+) -> None:
+    await grace.run("sections", section="B", add=["linus"])
+    with pytest.raises(LmsError) as caught:
+        await grace.card(command, assignment="A1", student=student, due=clock() + timedelta(hours=1))
+    assert plain_titles(caught.value.violations["due"]).startswith(
+        "Tue 3 Nov 2026 14:00 CET is too early: Clocks is due Wed 4 Nov 2026 13:00 CET for everyone. "
+        "Give a later date, for example 2026-11-07 13:00;"
+    )
+
+
+async def test_another_attempt_with_a_date_is_no_way_to_extend(grace: Chat, clock: Clock) -> None:
+    with pytest.raises(LmsError) as caught:
+        await grace.card("allowattempt", assignment="A1", student="linus", due=clock() + timedelta(days=3))
+    assert caught.value.reason == "ATTEMPTS_LEFT"
+
+
+async def test_the_cut_off_of_a_teammate_is_named_in_local_time(
+    grace: Chat, client: LmsClient, clock: Clock
+) -> None:
+    await grace.run("extend", assignment="A1", student="ada", due=clock() + timedelta(days=5))
+    await client.as_user(grace.token).set_teams("1" * 32, team_change("A1", [["ada", "linus"]], None))
+    clock.pass_by(timedelta(days=3))
+    with pytest.raises(LmsError) as caught:
+        await grace.card("allowattempt", assignment="A1", student="ada")
+    assert plain_titles(caught.value.violations["due"]) == "Clocks closed on Thu 5 Nov 2026 13:00 CET."
