@@ -176,10 +176,17 @@ def extension_card(
     details = [_("Due date for everyone else: {when}", when=everybodys)]
     if preview.effect(ForTeam):
         details.append(_("They are a team, so the extension applies to all of them."))
+    details += _later_dates(chat, preview)
+    return card(f"{question} {new_date_line(chat, due)}", *details, *map(bold, warnings))
+
+
+def _later_dates(chat: Chat, preview: Preview) -> list[str]:
+    """Returns a line for each student for whom a later date counts instead of the new one."""
+    lines = []
     for kept in preview.values_of(KeepsLaterDate):
         when = chat.calendar.deadline(kept.when)
-        details.append(_("{student} keeps a later date: {when}", student=kept.student.name, when=when))
-    return card(f"{question} {new_date_line(chat, due)}", *details, *map(bold, warnings))
+        lines.append(_("{student} keeps a later date: {when}", student=kept.student.name, when=when))
+    return lines
 
 
 def _recipients(preview: Preview, student: str) -> str:
@@ -320,6 +327,7 @@ async def preview_attempt(chat: Chat, values: AllowAttemptArgs) -> Reply:
             "Handed in {count} time so far", "Handed in {count} times so far", used.count if used else 0
         ),
         _("Due {when}: it will be late", when=when) if is_late else _("Due {when}", when=when),
+        *_later_dates(chat, preview),
         *(await answers_warning(chat, assignment, due) if due else []),
         *map(bold, await published_solutions(chat.lms, assignment)),
     )

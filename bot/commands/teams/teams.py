@@ -61,7 +61,6 @@ from bot.core.messages import Button, FileRef, Reply, Role
 from bot.core.previews.effects import with_digest
 from bot.core.richtext import Content
 from bot.replies import NAME_SEARCH, PAGE, button, card, read_page, saved_card, searched
-from bot.replies.publication import unless_unpublished
 from documents.language.name_order import by_family_name, name_list
 from documents.language.name_search import fit
 from protos.limits import (
@@ -313,7 +312,7 @@ async def preview_teams(chat: Chat, values: SetTeamsArgs) -> Card:
         card(
             headline,
             *details,
-            unless_unpublished(assignment, _("The students are notified.")),
+            _("The students are notified.") if preview.report.notifies else _("Nobody is notified."),
             buttons=buttons,
         ),
         prepared,

@@ -94,6 +94,7 @@ def _allow_attempt_effects(data: lms.NewExtraAttempt, context: ApplyContext) -> 
     if due_dates(assignment, student).is_reviewing:
         yield Effect("HAS_SEEN_PEER_WORK", student=student)
     if data.HasField("due"):
+        yield from later_date_effects(assignment, [student], instant_ms(data.due) or 0, context)
         yield from _replaced_dates(assignment, [student], data.due)
 
 

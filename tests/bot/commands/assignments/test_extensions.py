@@ -179,3 +179,12 @@ async def test_the_cut_off_of_a_teammate_is_named_in_local_time(
     with pytest.raises(LmsError) as caught:
         await grace.card("allowattempt", assignment="A1", student="ada")
     assert plain_titles(caught.value.violations["due"]) == "Clocks closed on Thu 5 Nov 2026 13:00 CET."
+
+
+async def test_another_attempt_with_a_date_names_the_later_date_of_the_section(
+    grace: Chat, clock: Clock
+) -> None:
+    await grace.run("sections", section="B", add=["ada"])
+    await grace.run("extend", assignment="A1", student="b", due=clock() + timedelta(days=5))
+    card = await grace.card("allowattempt", assignment="A1", student="ada", due=clock() + timedelta(days=3))
+    assert "Ada keeps a later date: Sun 8 Nov 2026 13:00 CET" in card.text.plain

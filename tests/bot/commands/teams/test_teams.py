@@ -238,3 +238,9 @@ async def test_the_card_names_the_members_of_teams_that_end_with_the_size(chat: 
     await set_teams(chat, assignment, "ada linus")
     shown = await card(await chat("grace"), "setteams", assignment=assignment, all=[["edsger"]], size=1)
     assert "Not in a team: Ada, Linus" in shown.reply.text.plain
+
+
+async def test_nobody_is_said_to_be_notified_of_a_team_that_exists(chat: Chats, clock: Clock) -> None:
+    assignment = await assign(chat, clock)
+    assert "The students are notified." in await set_teams(chat, assignment, "ada linus")
+    assert "Nobody is notified." in await set_teams(chat, assignment, "ada linus")
