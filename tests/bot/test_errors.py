@@ -55,6 +55,7 @@ async def test_whoever_is_not_signed_in_is_asked_to(chatting: Chatting) -> None:
 async def test_an_unknown_command_suggests_the_closest_of_ones_own(chatting: Chatting) -> None:
     await chatting.sign_in("grace")
     assert await chatting.say("/grad S1") == ["There is no command /grad. Did you mean /grade? [/grade S1]"]
+    assert await chatting.say("/cancl it") == ["There is no command /cancl. Did you mean /cancel? [/cancel]"]
     assert await chatting.say("/xyzzy") == ["There is no command /xyzzy. /help lists them."]
     assert await chatting.say("/ grade S1") == ["There is no command /. /help lists them."]
     await chatting.sign_in("ada")

@@ -319,8 +319,12 @@ class Dispatcher:
         )
         # A button keeps an id, as in `/aufgaben A1`. Other words may be private.
         given = words if len(words) == 1 and words[0].isalnum() and len(words[0]) <= ID_CHARACTERS_MAX else ()
-        calls = [[each.name, *given] for each in found]
-        buttons = [Button(f"/{' '.join(call)}", ":".join(call)) for call in calls]
+        buttons = []
+        for command in found:
+            call = [command.name]
+            if not parser.parse_arguments(" ".join(given), command.args).surplus:
+                call.extend(given)
+            buttons.append(Button(f"/{' '.join(call)}", ":".join(call)))
         await self._runner.refuse(text, *buttons)
 
     async def _reply(self, line: str, expired: Dialog | None) -> None:
