@@ -414,7 +414,17 @@ def edited_reply(room: Room) -> Iterator[None]:
     room.send("edit_post", "ann", thread_id="Q1", post=1, text="Never mind.")
 
 
-@takes_back("withdraw", "correct", notifies=False)
+@takes_back("reply_in_thread", "correct", notifies=False)
+def corrected_faq_entry(room: Room) -> Iterator[None]:
+    question = room.send("ask", "ann", text=room.mark(), recipient=lms.RECIPIENT_TUTOR)
+    room.send("record_tutor_answer", "", query_id=question, answer={"text": room.mark()})
+    room.send("endorse", query_id=question)
+    room.moderate("PUBLISH")
+    yield
+    room.send("reply_in_thread", thread_id=question, text="It is more than half.", corrects_tutor=True)
+
+
+@takes_back("withdraw", notifies=False)
 def removed_faq_entry(room: Room) -> Iterator[None]:
     room.send("answer", query_id=room.private_question(), text=room.mark(), publish=True)
     yield
