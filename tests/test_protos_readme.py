@@ -27,5 +27,7 @@ def test_the_table_of_domains_names_every_file_and_lms_proto_exports_it() -> Non
     files = {path.stem for path in README.parent.glob("lms/*.proto")}
     table = README.read_text("utf-8").split("| files in `lms/` |\n")[1].split("\n\n")[0]
     last_cells = " ".join(line.split("|")[2] for line in table.splitlines())
-    assert set(re.findall(r"`(\w+)`", last_cells)) == files
+    assert set(re.findall(r"`(\w+)`", last_cells)) == files, (
+        "Update the table of domains in protos/README.md."
+    )
     assert {Path(each.name).stem for each in lms_pb2.DESCRIPTOR.public_dependencies} == files

@@ -22,6 +22,8 @@ TESTS = (
     "tests/transcripts/test_over_solo.py::test_transcript_holds_in_one_process[tips]",
     "tests/transcripts/test_over_solo.py::test_transcript_holds_in_one_process[effort]",
     "tests/bot/web/test_tips.py",
+    "tests/bot/web/test_retractions.py::test_the_item_of_each_kind_of_event_has_a_scene",
+    "tests/test_protos_readme.py",
     "tests/bot/commands/test_argument_types.py",
     "tests/bot/commands/test_registry.py::test_help_menus_and_completion_offer_the_same",
     "tests/understanding/test_model.py::test_the_examples_reach_every_command_and_argument",
