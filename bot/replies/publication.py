@@ -3,7 +3,7 @@
 from datetime import datetime
 
 from bot.chat import Chat
-from bot.client import Assignment, PublicationState
+from bot.client import PublicationState
 from bot.core.blocks import Badge, Tone
 from bot.core.declarations.roles import MAY_ASSIGN, MAY_PUBLISH, STAFF
 from bot.core.i18n import _
@@ -30,11 +30,6 @@ def hidden_until(chat: Chat, at: datetime | None) -> str:
     if at is None:
         return only_for_staff()
     return _("It will be published {when}. Until then, only staff see it.", when=chat.calendar.due(at))
-
-
-def unless_unpublished(assignment: Assignment | None, who_is_notified: str) -> str:
-    """For a change that prepares an assignment."""
-    return who_is_notified if assignment is None or assignment.is_published else _("Nobody is notified.")
 
 
 def may_publish(chat: Chat, item_id: str) -> bool:

@@ -58,7 +58,6 @@ from bot.core.richtext import bold
 from bot.replies import card, saved_card, total_group, upload_files
 from bot.replies.assignment_changes import describe_change, describe_effects, early_marks
 from bot.replies.early_reading import readable_exam, solutions_before_new_end
-from bot.replies.publication import unless_unpublished
 from bot.replies.review_dates import review_lines, with_time_for_reviews
 from bot.replies.review_lines import unwarned_authors
 from bot.settings.assignments import ASSIGNMENT_SETTINGS
@@ -411,10 +410,16 @@ def _described(chat: Chat, changed: ChangedAssignment, before: Assignment | None
             else []
         ),
         *describe_effects(changed.effects),
-        _("The students are notified.")
-        if changed.effects.notified
-        else unless_unpublished(changed.assignment, _("Students are notified when it opens.")),
+        _notification_line(changed),
     ]
+
+
+def _notification_line(changed: ChangedAssignment) -> str:
+    if changed.effects.notified:
+        return _("The students are notified.")
+    if changed.assignment.is_published:
+        return _("Students are notified when it opens.")
+    return _("Nobody is notified.")
 
 
 def _points_follow_rubric(chat: Chat, assignment: Assignment, current: AssignmentContent) -> str:

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
 from datetime import datetime, timedelta
-from typing import Literal, TypedDict
+from typing import Any, Literal, TypedDict
 
 from bot import arguments
 from bot.arguments import people, student_lists
@@ -19,6 +19,7 @@ from bot.client import (
     LmsError,
     NewExtension,
     NewExtraAttempt,
+    Receipt,
     User,
 )
 from bot.commands.assignments import router
@@ -59,12 +60,12 @@ from bot.core.errors import BadArgument, ignoring, unless_failed
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role
 from bot.core.phrases import names_together
-from bot.core.previews.effect_values import ClassDue, ForTeam, KeepsLaterDate, Person, UsedAttempts
+from bot.core.previews.effect_values import ClassDue, ForTeam, KeepsLaterDate, UsedAttempts
 from bot.core.previews.effects import Preview, collecting_previews, report
 from bot.core.richtext import bold
 from bot.replies import card, saved_card
 from bot.replies.early_reading import published_solutions
-from bot.replies.publication import unless_unpublished
+from bot.replies.notified import who_is_notified
 
 
 def _section_or_students(words: str) -> str:
@@ -255,7 +256,7 @@ async def extend(chat: Chat, values: ExtendArgs) -> Reply:
         chat.request_id, NewExtension(assignment_id=values["assignment"], student=chosen, due=due)
     )
     extension = receipt.item
-    details, buttons = await extension_result(chat, extension, receipt.teammates)
+    details, buttons = await extension_result(chat, extension, receipt)
     return saved_card(
         receipt,
         _(
@@ -270,18 +271,18 @@ async def extend(chat: Chat, values: ExtendArgs) -> Reply:
 
 
 async def extension_result(
-    chat: Chat, extension: Extension, teammates: Sequence[Person]
+    chat: Chat, extension: Extension, receipt: Receipt[Any]
 ) -> tuple[list[str], list[Button]]:
     """Returns the lines and buttons after an extension: who is notified, and the assignment."""
     # The extension is granted anyway.
     assignment = await unless_failed(chat.lms.get(Assignment, extension.assignment_id))
-    partners = [teammate.name for teammate in teammates]
+    partners = [teammate.name for teammate in receipt.teammates]
     notified = (
         _("So do the others in the team: {names}. The team is notified.", names=names_together(partners))
         if partners
         else _("{student} is notified.", student=extension.student_name)
     )
-    return [unless_unpublished(assignment, notified)], [open_button(assignment)] if assignment else []
+    return [who_is_notified(receipt, notified)], [open_button(assignment)] if assignment else []
 
 
 class AllowAttemptArgs(TypedDict):
@@ -315,8 +316,10 @@ async def preview_attempt(chat: Chat, values: AllowAttemptArgs) -> Reply:
     with _explaining_refused_date(chat, assignment, request.due):
         preview = await _preview(chat, request)
     used = preview.effect(UsedAttempts)
-    is_late = not due and assignment.past_due
-    when = chat.calendar.due(due or assignment.due)
+    if due:
+        dates = [_("Due {when}", when=chat.calendar.due(due)), *_later_dates(chat, preview)]
+    else:
+        dates = _unchanged_dates(chat, assignment, student, preview)
     return card(
         _(
             "Allow {student} another attempt at {assignment}?",
@@ -326,11 +329,24 @@ async def preview_attempt(chat: Chat, values: AllowAttemptArgs) -> Reply:
         ngettext(
             "Handed in {count} time so far", "Handed in {count} times so far", used.count if used else 0
         ),
-        _("Due {when}: it will be late", when=when) if is_late else _("Due {when}", when=when),
-        *_later_dates(chat, preview),
+        *dates,
         *(await answers_warning(chat, assignment, due) if due else []),
         *map(bold, await published_solutions(chat.lms, assignment)),
     )
+
+
+def _unchanged_dates(chat: Chat, assignment: Assignment, student: str, preview: Preview) -> list[str]:
+    """Says when another attempt is due without a new date. `assignment` has only the student's date."""
+    when = chat.calendar.due(assignment.due)
+    if not preview.effect(ForTeam):
+        if assignment.past_due:
+            return [_("Due {when}: it will be late", when=when)]
+        return [_("Due {when}", when=when)]
+    if assignment.past_due:
+        own = _("Due {when} for {student}, for whom it will be late", when=when, student=student)
+    else:
+        own = _("Due {when} for {student}", when=when, student=student)
+    return [own, _("Each member's own due date applies.")]
 
 
 async def _new_due_date(chat: Chat, values: AllowAttemptArgs) -> PartQuestion | None:
@@ -397,8 +413,8 @@ async def allow_attempt(chat: Chat, values: AllowAttemptArgs) -> Reply:
             student=names_together(names),
             assignment=assignment.label,
         ),
-        unless_unpublished(
-            assignment,
+        who_is_notified(
+            receipt,
             _("The team is notified.") if len(names) > 1 else _("{student} is notified.", student=student),
         ),
         buttons=[open_button(assignment)],

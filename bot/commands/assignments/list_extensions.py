@@ -15,6 +15,7 @@ from bot.core.messages import Reply
 from bot.core.richtext import bold
 from bot.replies import button, card, saved_card
 from bot.replies.early_reading import published_solutions
+from bot.replies.notified import who_is_notified
 from bot.replies.student_actions import all_names, name_lines, name_or_count
 
 
@@ -63,9 +64,9 @@ async def extend_for_list(chat: Chat, assignment_id: str, students: Sequence[str
             assignment=phrases.item_label(assignment_id),
         ),
         *_later_section_dates(chat, receipt.item, earliest),
-        ngettext("{count} student is notified.", "{count} students are notified.", count)
-        if receipt.report.notifies
-        else _("Nobody is notified."),
+        who_is_notified(
+            receipt, ngettext("{count} student is notified.", "{count} students are notified.", count)
+        ),
         buttons=[button(phrases.open_item(assignment_id), "assignments", assignment_id)],
     )
 

@@ -81,7 +81,7 @@ async def tutor(chat: Chat, values: TutorArgs) -> Reply:
         return _card(chat, current)
     receipt = await TUTOR.save(chat, values)
     reply = as_saved(_card(chat, receipt.item), receipt)
-    if values["policy"] == TutorPolicy.OFF.value:
+    if values["policy"] == TutorPolicy.OFF.value and receipt.report.notifies:
         return reply.with_line(_("Students who are waiting for an answer are notified."))
     return reply
 

@@ -55,6 +55,7 @@ from bot.core.richtext import Content
 from bot.replies import button, card, saved_card
 from bot.replies.grade_lines import out_of, total_and_letter, total_percent, why_no_total
 from bot.replies.minimum_lines import is_limited_for_now, minimum_list
+from bot.replies.notified import students_notified
 from bot.replies.rule_lines import applied_rules, rule_row, set_by_hand
 from bot.replies.total_changes import total_changes
 from protos.limits import QUESTION_CHARACTERS_MAX
@@ -245,16 +246,17 @@ async def preview_weights(chat: Chat, values: WeightsArgs) -> Card | None:
     if values["groups"] is None and values["rules"] is None:
         return None
     if (values["groups"] or "").lower() in arguments.NONE_WORDS:
+        removal = weights_change([])
+        preview = await _send_weights(chat, chat.lms.previewing, removal)
         removed = await _removed_rules(chat, ())
-        reply = card(_("Remove the course total?"), *removed, _("The students are notified.")).dangerous
-        return Card(reply, weights_change([]))
+        reply = card(_("Remove the course total?"), *removed, students_notified(preview)).dangerous
+        return Card(reply, removal)
     change = (await _change(chat, values)).change
-    weights = (await _send_weights(chat, chat.lms.previewing, change)).item
+    preview = await _send_weights(chat, chat.lms.previewing, change)
+    weights = preview.item
     changes = await unless_failed(total_changes(chat, change)) or []
     question = _("Calculate the course total like this?")
-    notice = _("The students are notified.")
-    if any(not task.is_published for task in await chat.lms.get_all(Assignment, without_counts=True)):
-        notice = _("The students are notified, unless the change concerns only unpublished work.")
+    notice = students_notified(preview)
     removed = await _removed_rules(chat, weights.rules)
     return Card(card(question, *describe_weights(weights), *removed, *changes, notice), change)
 

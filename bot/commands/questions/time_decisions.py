@@ -163,6 +163,6 @@ async def decide(chat: Chat, values: DecideArgs) -> Reply:
         result = _("{student} already has until {when} for {assignment}", **named)
     else:
         result = _("Granted: {student} has until {when} for {assignment}", **named)
-        details, buttons = await extension_result(chat, extension, receipt.teammates)
+        details, buttons = await extension_result(chat, extension, receipt)
     saved = saved_card(receipt, result, *details, buttons=[*buttons, menu_button("inbox")])
     return replace(saved, on_reply=f"answer:{thread.id}", items=(thread.id,))

@@ -6,7 +6,7 @@ from datetime import datetime, timedelta
 
 from bot.arguments import assignment_rules, late_penalties
 from bot.chat import Chat
-from bot.client import Assignment, Submission, Team
+from bot.client import Assignment, Submission, Team, TeamMember
 from bot.commands.assignments import late_work, sent_earlier
 from bot.commands.assignments.assignments import find_assignment
 from bot.commands.assignments.submission_drafts import first_sent
@@ -202,11 +202,20 @@ async def _describe_team(chat: Chat, assignment: Assignment, preview: Preview) -
     usernames = {student.username for student in for_team.students}
     notes = []
     if invited := [member for member in team.members if member.invited]:
-        notes.append(_("{names} will get it as well after joining your team.", names=member_names(invited)))
+        notes.append(_joining_note(invited))
     if left_out := [member for member in team.joined if member.username not in usernames]:
         names = member_names(left_out)
         notes.append(_("Not for {names}, who cannot hand in any more: earlier work stays.", names=names))
     return member_names([member for member in team.joined if member.username in usernames]), notes
+
+
+def _joining_note(invited: Sequence[TeamMember]) -> str:
+    """Says who gets the work later. The sender may not know whether those students have handed in."""
+    return _(
+        "{names} will get it as well after joining your team, unless they have handed in their own work or "
+        "can no longer hand in.",
+        names=member_names(invited),
+    )
 
 
 def _invitation_note(team: Team) -> str:

@@ -22,6 +22,7 @@ from bot.core.i18n import N_, _
 from bot.core.messages import Button, Reply, Role
 from bot.replies import button, card, saved_card
 from bot.replies.grade_lines import letter_text
+from bot.replies.notified import students_notified
 from bot.replies.setting_buttons import change_button, change_buttons
 from bot.replies.total_changes import total_changes
 from bot.settings.course import LETTERS, NUMBERS
@@ -35,19 +36,20 @@ class LettersArgs(TypedDict):
 async def preview(chat: Chat, values: LettersArgs) -> Reply | None:
     if not LETTERS.table.given(values):
         return None
-    rules = (await _set_scale(chat, chat.lms.previewing, values)).item.rules
+    receipt = await _set_scale(chat, chat.lms.previewing, values)
+    rules = receipt.item.rules
     scale = rules.letters
     if rules.number_grades:
         raise BadValue(_("This course has number grades. You can edit or remove them in /scale."))
     if not scale.letters:
-        return card(_("Remove the letter grades?"), _("The students are notified.")).dangerous
+        return card(_("Remove the letter grades?"), students_notified(receipt)).dangerous
     return card(
         _("Use these letter grades?"),
         *scale_lines(scale),
         *LETTERS.table.without("scale").changes(await LETTERS.current(chat), rules, chat.calendar),
         *await _needs_total(chat),
         *(await unless_failed(total_changes(chat, scale)) or []),
-        _("The students are notified."),
+        students_notified(receipt),
     )
 
 
@@ -99,17 +101,18 @@ class ScaleArgs(TypedDict):
 async def _preview_numbers(chat: Chat, values: ScaleArgs) -> Reply | None:
     if not NUMBERS.table.given(values):
         return None
-    rules = (await _set_numbers(chat, chat.lms.previewing, values)).item.rules
+    receipt = await _set_numbers(chat, chat.lms.previewing, values)
+    rules = receipt.item.rules
     if rules.letters.letters:
         raise BadValue(_("This course has letter grades. You can edit or remove them in /letters."))
     if rules.number_grades is None:
-        return card(_("Remove the number grades?"), _("The students are notified.")).dangerous
+        return card(_("Remove the number grades?"), students_notified(receipt)).dangerous
     return card(
         _("Use these number grades?"),
         *scale_lines(rules.number_grades),
         *await _needs_total(chat, has_numbers=True),
         *(await unless_failed(total_changes(chat, rules.number_grades)) or []),
-        _("The students are notified."),
+        students_notified(receipt),
     )
 
 

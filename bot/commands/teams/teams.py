@@ -61,6 +61,7 @@ from bot.core.messages import Button, FileRef, Reply, Role
 from bot.core.previews.effects import with_digest
 from bot.core.richtext import Content
 from bot.replies import NAME_SEARCH, PAGE, button, card, read_page, saved_card, searched
+from bot.replies.notified import students_notified
 from documents.language.name_order import by_family_name, name_list
 from documents.language.name_search import fit
 from protos.limits import (
@@ -312,7 +313,7 @@ async def preview_teams(chat: Chat, values: SetTeamsArgs) -> Card:
         card(
             headline,
             *details,
-            _("The students are notified.") if preview.report.notifies else _("Nobody is notified."),
+            students_notified(preview),
             buttons=buttons,
         ),
         prepared,
@@ -638,7 +639,7 @@ def _invited(receipt: Receipt[Team]) -> Reply:
         _("Invited {names} to your team for {assignment}", names=member_names(waiting), assignment=title),
         _(
             "One of you hands in for the whole team. You can do that now: it also counts for those "
-            "who accept later."
+            "who accept later, unless they have handed in their own work or can no longer hand in."
         ),
         buttons=_next_steps(team),
     )

@@ -188,3 +188,20 @@ async def test_another_attempt_with_a_date_names_the_later_date_of_the_section(
     await grace.run("extend", assignment="A1", student="b", due=clock() + timedelta(days=5))
     card = await grace.card("allowattempt", assignment="A1", student="ada", due=clock() + timedelta(days=3))
     assert "Ada keeps a later date: Sun 8 Nov 2026 13:00 CET" in card.text.plain
+
+
+@pytest.mark.parametrize(
+    ("student", "line"),
+    [
+        ("ada", "(Sun 8 Nov 2026 13:00 CET) for Ada\n"),
+        ("linus", "(Wed 4 Nov 2026 13:00 CET) for Linus, for whom it will be late\n"),
+    ],
+)
+async def test_another_attempt_for_a_team_says_whose_date_it_names(
+    grace: Chat, client: LmsClient, clock: Clock, student: str, line: str
+) -> None:
+    await grace.run("extend", assignment="A1", student="ada", due=clock() + timedelta(days=5))
+    await client.as_user(grace.token).set_teams("1" * 32, team_change("A1", [["ada", "linus"]], None))
+    clock.pass_by(timedelta(days=1, hours=1))
+    card = await grace.card("allowattempt", assignment="A1", student=student, due="")
+    assert f"{line}Each member's own due date applies." in card.text.plain

@@ -7,7 +7,7 @@ from datetime import timedelta
 import pytest
 from openpyxl import Workbook
 
-from bot.client import LatePolicy, LmsError, Team
+from bot.client import LatePolicy, LmsError, NewTeamMembership, Team, team_change
 from bot.commands.grading.team_grades import parse_versions
 from bot.content.tables.csv_files import BadSheet
 from bot.core.bad_values import BadFiles, BadValue
@@ -244,3 +244,18 @@ async def test_nobody_is_said_to_be_notified_of_a_team_that_exists(chat: Chats, 
     assignment = await assign(chat, clock)
     assert "The students are notified." in await set_teams(chat, assignment, "ada linus")
     assert "Nobody is notified." in await set_teams(chat, assignment, "ada linus")
+
+
+async def test_an_invited_student_with_own_work_is_not_promised_that_of_the_team(
+    chat: Chats, clock: Clock
+) -> None:
+    assignment = await assign(chat, clock)
+    grace, ada, linus = await chat("grace"), await chat("ada"), await chat("linus")
+    await grace.lms.set_teams("1" * 32, team_change(assignment, [], 2))
+    await hand_in(linus, assignment)
+    invited = await ada.lms.post("2" * 32, NewTeamMembership(assignment_id=assignment, invited=["linus"]))
+    shown = await card(ada, "submit", assignment=assignment, text="Ticks.")
+    assert "after joining your team, unless they have handed in their own work" in shown.reply.text.plain
+    await hand_in(ada, assignment)
+    joined = await linus.run("team", assignment=invited.item.id, partners="join")
+    assert "Your own submission counts for you" in joined.text.plain
