@@ -259,3 +259,20 @@ async def test_an_invited_student_with_own_work_is_not_promised_that_of_the_team
     await hand_in(ada, assignment)
     joined = await linus.run("team", assignment=invited.item.id, partners="join")
     assert "Your own submission counts for you" in joined.text.plain
+
+
+async def test_the_card_of_late_work_does_not_tell_that_a_teammate_has_an_extension(
+    chat: Chats, clock: Clock
+) -> None:
+    grace, ada = await chat("grace"), await chat("ada")
+    due, late = clock() + timedelta(hours=1), LatePolicy(10, timedelta(days=1))
+    for assignment in ("A1", "A2"):
+        await grace.run("newassignment", title=f"Clocks {assignment}", points=10, due=due, late=late)
+    await grace.run("extend", assignment="A2", student="linus", due=due + timedelta(days=3))
+    for assignment in ("A1", "A2"):
+        await set_teams(chat, assignment, "ada linus")
+    clock.pass_by(timedelta(hours=2))
+    usual = await ada.lms.effects_of_submission("A1", None)
+    extended = await ada.lms.effects_of_submission("A2", None)
+    assert usual.planned_attempt is not None
+    assert (extended.planned_attempt, extended.effects) == (usual.planned_attempt, usual.effects)
