@@ -131,6 +131,8 @@ async def web(client, clock, folder):
             await page.poll()
         else:
             await page.say(text, blocks=True)
+        if page.chat["endsWithBrowser"]:  # the session of staff must outlast the jumps of the clock
+            await page.request("POST", "api/own-device", json={"owner": page.chat["owner"]})
         return f"{text_of(page.last)} {[each['label'] for each in buttons_of(page.last)]}"
 
     async with (

@@ -248,10 +248,10 @@ async def test_an_announcement_just_after_a_quiz_is_sent_with_one_more_press(
     world.ahead += quiz.due.timestamp() + 61 - world.now()
     async with world.bot(client):
         grace.say("/announce It is four.")
-        grace.tap(await grace.hears("Send this announcement"), "Confirm")
         refusal = await grace.hears("A quiz has just ended")
         world.ahead += 60
         grace.tap(refusal, "Try again")
+        grace.tap(await grace.hears("Send this announcement"), "Confirm")
         await grace.hears("Sent announcement")
 
 
