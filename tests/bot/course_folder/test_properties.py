@@ -126,7 +126,8 @@ class History:
         match random.randrange(7):
             case 0 if old:
                 title = f"Sheet {len(self.weeks) + 1}"
-                await lms.add_assignment(request_id(), title, self._word(), 10, old.due)
+                rules = AssignmentRules(group="All")  # the chat publishes no graded work without a group
+                await lms.add_assignment(request_id(), title, self._word(), 10, old.due, rules)
             case 1 if old:
                 await lms.post(request_id(), NewAssignmentWithdrawal(assignment_id=old.id))
             case 2 if materials:
