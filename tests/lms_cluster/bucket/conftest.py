@@ -7,6 +7,7 @@ from unittest.mock import patch
 import botocore.session
 import pytest
 
+from lms_cluster import operator_client
 from lms_cluster.bucket import marks, upkeep
 from lms_cluster.bucket.client import BucketClient
 from lms_cluster.config import BucketConfig
@@ -14,6 +15,7 @@ from lms_cluster.lmsctl import move_files
 from lms_cluster.node import file_upkeep
 from tests.lms_cluster.bucket.course import Course
 from tests.s3_server import S3Server
+from tests.waiting import DEADLINE_SECONDS
 
 
 @pytest.fixture(scope="package", autouse=True)
@@ -52,6 +54,8 @@ async def course(
     monkeypatch.setattr(marks, "ANSWER_SECONDS", 0.1)
     monkeypatch.setattr(move_files, "POLL_SECONDS", 0.1)
     monkeypatch.setattr(file_upkeep, "TIDY_SECONDS", 2.0)
+    # All nodes share this process, and a busy one must not count as stopped.
+    monkeypatch.setattr(operator_client, "STATUS_SECONDS", DEADLINE_SECONDS)
     course = Course(tmp_path / "course", settings)
     try:
         await course.open()
