@@ -196,7 +196,7 @@ class WithoutTeam(_message.Message):
     count: _builtins.int
     @_builtins.property
     def names(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
-        """The first 20, by family name. A namesake's name ends with the username."""
+        """The first 20, by username. A namesake's name ends with the username."""
 
     def __init__(
         self,

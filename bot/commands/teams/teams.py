@@ -293,7 +293,7 @@ async def preview_teams(chat: Chat, values: SetTeamsArgs) -> Card:
             len(changed),
             assignment=title,
         )
-        without = _without_team(alone.names, alone.count) if alone else []
+        without = _without_team(sorted(alone.names, key=by_family_name), alone.count) if alone else []
         details: Sequence[Content] = [
             *_describe(changed),
             *([describe_draw(teams)] if values["random"] else []),

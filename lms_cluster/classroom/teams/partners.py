@@ -1,4 +1,4 @@
-"""Finds the students who have a partner for an assignment, and those who have none. Apply does not use it."""
+"""Finds the students who have a partner for an assignment, and those who have none."""
 
 from collections.abc import Set
 
@@ -7,7 +7,6 @@ from peewee import ModelSelect, fn
 from lms_cluster.classroom.context import without_index
 from lms_cluster.classroom.names import named_people
 from lms_cluster.classroom.people.accounts import class_list, is_in_class
-from lms_cluster.classroom.people.name_lists import in_name_order
 from protos import lms_pb2 as lms
 from storage.state.models.assignments import Assignment
 from storage.state.models.people import User
@@ -32,6 +31,6 @@ def with_partners(assignment: Assignment) -> ModelSelect[TeamMember]:
 def without_team(assignment: Assignment, excluded: Set[str]) -> lms.WithoutTeam:
     """Counts the students who have no partner and are not `excluded`, and names the first ones."""
     alone = class_list(assignment.past_term).where(User.username.not_in(with_partners(assignment)))
-    usernames = [username for username in in_name_order(alone) if username not in excluded]
+    usernames = sorted(user.username for user in alone if user.username not in excluded)
     names = [person.name for person in named_people(usernames[:NAMES_MAX])]
     return lms.WithoutTeam(names=names, count=len(usernames))
