@@ -334,6 +334,10 @@ case "$command" in
             echo "== $module"
             .venv/bin/python -m "$module"
         done
+        echo "== the page's bundle"
+        command -v npm >/dev/null || fail "The page's bundle was not built. If you have changed the page, install Node.js 26 and run this again."
+        [ ! package-lock.json -nt node_modules/.package-lock.json ] || npm ci --ignore-scripts --no-audit --no-fund
+        npm run --silent build
         ;;
     help | -h | --help) usage ;;
     *) echo "cluster.sh: unknown command $command" >&2; usage >&2; exit 2 ;;

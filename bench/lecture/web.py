@@ -28,10 +28,8 @@ MEMORY_MB_MAX = 500
 FIRST_LOAD_KB_MAX = 200
 FILES_OPEN_EACH = 8
 
-_REFERENCE = re.compile(
-    r"""<(?:script|link)\b[^>]*\b(?:src|href)="(?!data:)([^"]+)"|^import\b[^;"(]*"(\.[^"]+)\"""", re.MULTILINE
-)
-"""Matches the files that a browser loads at once. A module in `import(…)` is loaded when it is needed."""
+_REFERENCE = re.compile(r"""<(?:script|link)\b[^>]*\b(?:src|href)="(?!data:)([^"]+)\"""")
+"""Matches the files that a browser loads at once. The page names all of them."""
 
 
 class Web:
@@ -121,7 +119,7 @@ async def _first_load(url: str) -> dict[str, int]:
             if response.headers.get("Content-Encoding") == "gzip":
                 body = gzip.decompress(body)
             for found in _REFERENCE.finditer(body.decode(errors="replace")):
-                unread.append(urljoin(url + path, found[1] or found[2]).removeprefix(url))
+                unread.append(urljoin(url + path, found[1]).removeprefix(url))
     return sizes
 
 

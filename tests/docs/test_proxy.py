@@ -12,7 +12,7 @@ from tests.docs.pages import ROOT
 def test_the_proxy_gives_up_on_a_process_that_hangs_before_the_page_does(page: str) -> None:
     """A request that the page has ended counts as no failure, so nginx would never use the other process."""
     manual = (ROOT / page).read_text("utf-8")
-    script = (ROOT / "bot/adapters/web/page/api.js").read_text("utf-8")
+    script = (ROOT / "bot/adapters/web/page/api.ts").read_text("utf-8")
     (proxy_seconds,) = map(int, re.findall(r"proxy_read_timeout (\d+)s;", manual))
     (page_seconds,) = map(int, re.findall(r"const TIMEOUT_SECONDS = (\d+);", script))
     assert max(POLL_SECONDS, ANSWER_SECONDS) < proxy_seconds < page_seconds

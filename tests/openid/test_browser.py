@@ -26,7 +26,7 @@ from tests.world import sign_in
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 
-TOOLS = Path(__file__).parents[2] / ".ci/page"
+TOOLS = Path(__file__).parents[2]
 SIGN_IN = "Sign in with Example University"
 
 
@@ -59,13 +59,13 @@ class Campus:
 @pytest_asyncio.fixture(scope="module", loop_scope="module")
 async def campus(tmp_path_factory: pytest.TempPathFactory):
     is_there = shutil.which("node") and (TOOLS / "node_modules/oidc-provider").exists()
-    require(is_there, "oidc-provider is not installed. Run `npm ci` in .ci/page.")
+    require(is_there, "oidc-provider is not installed. Run `npm ci`.")
     folder, (web_port, port) = tmp_path_factory.mktemp("campus"), free_ports(2)
     url = f"http://127.0.0.1:{web_port}/class/"
     config = sign_in_config(folder, f"http://localhost:{port}", redirect_uri=url, passwords=False)
     ways = SignInWays("Example University", passwords=False, telegram_bot="class_bot")
     async with AsyncExitStack() as stack:
-        words = (TOOLS / "provider.mjs", str(port), CLIENT_ID, CLIENT_SECRET, url)
+        words = (Path(__file__).with_name("provider.mjs"), str(port), CLIENT_ID, CLIENT_SECRET, url)
         pipes = dict.fromkeys(("stdin", "stdout"), asyncio.subprocess.PIPE)
         process = await asyncio.create_subprocess_exec("node", *words, **pipes)
         stack.push_async_callback(process.communicate)

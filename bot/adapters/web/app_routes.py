@@ -6,7 +6,7 @@ from functools import cache
 from aiohttp import web
 
 from bot.adapters.web import static
-from bot.adapters.web.offline_files import TEXTS, all_texts, offline_files
+from bot.adapters.web.offline_files import PAGE_NAME, TEXTS_NAME, all_texts, offline_files, offline_page
 from bot.adapters.web.static import StaticFile
 from bot.adapters.web.visitors import ADAPTER
 
@@ -15,17 +15,18 @@ _ICONS = [
     for size in (192, 512)
     for purpose in ("any", "maskable")
 ]
-_WORKER = """const worker = self;
-const RELEASE = {release};
-importScripts("static/worker/offline.js", "static/worker/push.js");
-"""
 
 
 def add_routes(routes: web.RouteTableDef) -> None:
     routes.get("/manifest.json")(_serve_manifest)
     # A worker's scope is the folder of its script.
     routes.get("/worker.js")(_serve_worker)
-    routes.get(f"/static/{TEXTS}")(_serve_texts)
+    routes.get(f"/static/{PAGE_NAME}")(_serve_offline_page)
+    routes.get(f"/static/{TEXTS_NAME}")(_serve_texts)
+
+
+async def _serve_offline_page(request: web.Request) -> web.Response:
+    return offline_page().response(request)
 
 
 async def _serve_texts(request: web.Request) -> web.Response:
@@ -54,4 +55,5 @@ async def _serve_worker(request: web.Request) -> web.Response:
 def _worker(version: str, *, with_reader: bool) -> StaticFile:
     """A browser installs the worker again whenever this text changes."""
     release = {"version": version, "files": offline_files(with_reader=with_reader)}
-    return StaticFile.of("worker.js", _WORKER.format(release=json.dumps(release)).encode())
+    script = static.file_at("static/worker.js").content
+    return StaticFile.of("worker.js", f"const RELEASE = {json.dumps(release)};\n".encode() + script)

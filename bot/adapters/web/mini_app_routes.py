@@ -9,8 +9,7 @@ from aiohttp import web
 
 from bot.adapters.web import limits
 from bot.adapters.web.responses import Refusal, bad_request, body_of, field_of, json_response
-from bot.adapters.web.static import StaticFile
-from bot.adapters.web.texts import PAGE
+from bot.adapters.web.static import StaticFile, file_at
 from bot.adapters.web.visitors import ADAPTER, browser_of, language_of, renew_cookie
 from bot.client import LmsError, Session
 from bot.core.messages import Frontend, Incoming, MiniAppLaunch
@@ -18,7 +17,6 @@ from bot.core.messages import Frontend, Incoming, MiniAppLaunch
 WEB_CLIENT = "https://web.telegram.org"
 """The origin that may show the Mini App in a frame."""
 _MANIFEST = re.compile(rb'<link rel="manifest"[^>]*>')
-_SCRIPT = b'<script type="module" src="static/telegram/inside.js"></script>'
 
 
 def routes_from(ordinary: web.RouteTableDef) -> list[web.RouteDef]:
@@ -33,7 +31,7 @@ def routes_from(ordinary: web.RouteTableDef) -> list[web.RouteDef]:
 
 @cache
 def _html(name: str, web_client: str) -> StaticFile:
-    content = _MANIFEST.sub(_SCRIPT, (PAGE / name).read_bytes())
+    content = _MANIFEST.sub(b"", file_at(name).content)
     return StaticFile.of(name, content.replace(b"<html ", f'<html data-telegram="{web_client}" '.encode()))
 
 
@@ -42,7 +40,7 @@ async def _page(request: web.Request) -> web.Response:
 
 
 async def _launcher(request: web.Request) -> web.Response:
-    return _html("telegram/launch.html", WEB_CLIENT).response(request)
+    return _html("launch.html", WEB_CLIENT).response(request)
 
 
 async def _launch(request: web.Request) -> web.Response:

@@ -41,10 +41,7 @@ _PAGE = """<!doctype html>
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <title>{title}</title>
-<link rel="stylesheet" href="../static/tokens.css">
-<link rel="stylesheet" href="../static/style.css">
-<link rel="stylesheet" href="../static/components/components.css">
-<link rel="stylesheet" href="../static/page.css">
+<link rel="stylesheet" href="../static/base.css">
 <main class="placeholder"><h1>{title}</h1><p>{text}</p>{form}</main>
 </html>
 """

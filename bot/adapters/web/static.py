@@ -1,6 +1,5 @@
-"""Serves the files of the page, compressed once."""
+"""Serves the page's bundle, which Vite has built. Each file is compressed once."""
 
-import re
 import zlib
 from dataclasses import dataclass
 from functools import cache
@@ -9,11 +8,9 @@ from pathlib import Path
 
 from aiohttp import web
 
-from bot.adapters.web import minifying
-from bot.adapters.web.texts import PAGE
+BUNDLE = Path(__file__).parent / "bundle"
 
 _GZIP_BITS = 31
-_IMPORT = re.compile(rb'^@import "([\w./-]+)";$', re.MULTILINE)
 _MEDIA_TYPES = {
     ".html": "text/html; charset=utf-8",
     ".js": "text/javascript; charset=utf-8",
@@ -52,47 +49,42 @@ class StaticFile:
 
 
 def add_routes(routes: web.RouteTableDef) -> None:
-    routes.get("/")(_serve)
+    routes.get("/")(_serve_page)
     routes.get("/projector")(_serve_projector)
-    routes.get("/static/{path:.+}")(_serve)
+    routes.get("/static/{name}")(_serve)
 
 
-async def _serve(request: web.Request) -> web.Response:
-    file = file_at(request.match_info.get("path", "index.html"))
-    if file is None:
-        raise web.HTTPNotFound
-    return file.response(request)
+async def _serve_page(request: web.Request) -> web.Response:
+    return file_at("index.html").response(request)
 
 
 async def _serve_projector(request: web.Request) -> web.Response:
-    return _read(_paths()["projector.html"]).response(request)
+    return file_at("projector.html").response(request)
 
 
-def file_at(name: str) -> StaticFile | None:
-    path = _paths().get(name)
-    return _read(path) if path else None
+async def _serve(request: web.Request) -> web.Response:
+    path = f"static/{request.match_info['name']}"
+    if path not in _paths(BUNDLE):
+        raise web.HTTPNotFound
+    return file_at(path).response(request)
+
+
+def file_at(path: str) -> StaticFile:
+    return _read(BUNDLE, path)
 
 
 @cache
 def page_version() -> str:
     """Returns a digest of the page's files, by which an open tab notices an upgrade."""
-    files = [path for path in sorted(_paths().values()) if path.suffix in {".js", ".css"}]
-    return sha256(b"".join(path.read_bytes() for path in files)).hexdigest()[:16]
+    return sha256(b"".join((BUNDLE / path).read_bytes() for path in sorted(_paths(BUNDLE)))).hexdigest()[:16]
 
 
 @cache
-def _paths() -> dict[str, Path]:
+def _paths(folder: Path) -> frozenset[str]:
     """A request can only choose among these."""
-    return {path.relative_to(PAGE).as_posix(): path for path in PAGE.rglob("*") if path.is_file()}
+    return frozenset(path.relative_to(folder).as_posix() for path in folder.rglob("*") if path.is_file())
 
 
 @cache
-def _read(path: Path) -> StaticFile:
-    """A stylesheet gets those that it imports."""
-    content = path.read_bytes()
-    if path.suffix == ".js" and "vendor" not in path.relative_to(PAGE).parts:
-        content = minifying.script(content)
-    if path.suffix == ".css":
-        content = _IMPORT.sub(lambda found: _read(path.parent / found[1].decode()).content, content)
-        content = minifying.stylesheet(content)
-    return StaticFile.of(path.name, content)
+def _read(folder: Path, path: str) -> StaticFile:
+    return StaticFile.of(path, (folder / path).read_bytes())

@@ -14,7 +14,7 @@ _MARKED = re.compile(r'(?<![\w.$])_\(\s*("(?:[^"\\\n]|\\.)*")')
 
 @cache
 def page_texts() -> list[str]:
-    modules = (path for path in PAGE.rglob("*.js") if "vendor" not in path.relative_to(PAGE).parts)
+    modules = PAGE.rglob("*.ts*")
     return sorted({json.loads(text) for path in modules for text in _MARKED.findall(path.read_text("utf-8"))})
 
 

@@ -184,7 +184,7 @@ async def test_a_published_week_is_a_first_step_that_is_done(room) -> None:
 
 async def test_no_address_ends_an_open_dialog(room) -> None:
     """Anybody can write a link."""
-    listed = (Path(drawing.__file__).parent / "page/addresses.js").read_text().partition("const IN_CHAT")[2]
+    listed = (Path(drawing.__file__).parent / "page/addresses.ts").read_text().partition("const IN_CHAT")[2]
     commands = dict(re.findall(r"([a-z]{2,})(?:\(\\/([A-Z]))?", listed.partition(";")[0]))
     assert commands["regrades"] == "R"
     grace = await room.open("grace")

@@ -13,7 +13,7 @@ from tests.lms_cluster.runner.exercises import report, score, seen
 
 pytestmark = pytest.mark.slow
 
-TOOLS = Path(__file__).parents[3] / ".ci/page"
+TOOLS = Path(__file__).parents[3]
 JEST = """const f = require("./hw");
 test.each([0, 1, -1])("doubles %d", (n) => expect(f(n)).toBe(2 * n));
 test.skip("later", () => {});"""
@@ -30,9 +30,7 @@ TEST_CASE("large") { CHECK(f(9) == 18); }"""
 
 def with_jest(tree: dict, work: dict) -> lms.TestReport:
     node = shutil.which("node")
-    require(
-        node and (TOOLS / "node_modules/jest").exists(), "Jest is not installed. Run `npm ci` in .ci/page."
-    )
+    require(node and (TOOLS / "node_modules/jest").exists(), "Jest is not installed. Run `npm ci`.")
     return report({"hw.spec.js": JEST} | tree, work, folder=f"{TOOLS}:{Path(node).resolve().parents[1]}")
 
 

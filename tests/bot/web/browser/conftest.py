@@ -10,8 +10,10 @@ import pytest
 import pytest_asyncio
 from playwright.async_api import Browser
 
+from bot.adapters.web import static
 from tests.bot.web.browser.tabs import SECONDS_MAX, Tab, chromium, opened
 from tests.bot.web.client import Page
+from tests.bot.web.page.tools import build_page
 from tests.bot.web.serving import Served, serving
 from tests.solo.classroom import SoloClassroom, seated
 from tests.transcripts.quoting_tutor import quoting_tutor
@@ -59,6 +61,17 @@ class Site:
 def views_wait(monkeypatch: pytest.MonkeyPatch) -> None:
     """On a busy machine, the first view of a file can keep the next one waiting until that is refused."""
     monkeypatch.setattr("bot.adapters.web.viewer.routes.TURN_SECONDS", SECONDS_MAX)
+
+
+@pytest.fixture(scope="session")
+def bundle_with_probe(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    return build_page(tmp_path_factory.mktemp("bundle"), "--config", "tests/bot/web/page/probe.config.js")
+
+
+@pytest.fixture
+def probe(bundle_with_probe: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Serves a build with `static/probe.js`, in place of the committed one."""
+    monkeypatch.setattr(static, "BUNDLE", bundle_with_probe)
 
 
 @pytest_asyncio.fixture(scope="module", loop_scope="module")

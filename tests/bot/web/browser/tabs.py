@@ -1,6 +1,7 @@
 """The page of the web chat in Chromium, used as a person would use it."""
 
 import asyncio
+import json
 import os
 import re
 from collections.abc import AsyncIterator, Awaitable, Callable
@@ -11,10 +12,11 @@ import pytest
 from playwright.async_api import Browser, Locator, Page, Route, async_playwright, expect
 
 from bench.browser import BROWSER, MISSING, launch_options
+from bot.adapters.web import static
 from tests.world import PEOPLE
 
 SECONDS_MAX = 60
-AXE = Path(__file__).parents[4] / ".ci/page/node_modules/axe-core/axe.min.js"
+AXE = Path(__file__).parents[4] / "node_modules/axe-core/axe.min.js"
 DESKTOP = {"viewport": {"width": 1280, "height": 800}}
 PHONE = {"viewport": {"width": 375, "height": 700}, "is_mobile": True, "has_touch": True}
 SCREENSHOTS = os.environ.get("HOMEROOM_SCREENSHOTS")
@@ -37,6 +39,11 @@ _TOO_WIDE = """() => [document.documentElement, document.body, ...document.query
     "#place, .task-step, " +
     "#history, #overview, .bar, .header, .composer, .side, .desk, .desk-card-body, dialog")]
     .filter((each) => each.scrollWidth > each.clientWidth + 1).map((each) => each.cloneNode().outerHTML)"""
+
+
+def script_of(module: str) -> str:
+    """Returns the path from which the page loads a module that it imports on demand."""
+    return json.loads(static.file_at("manifest.json").content)[module]["file"]
 
 
 def require(is_there: object, missing: str) -> None:
@@ -273,7 +280,7 @@ class Tab:
     async def route(self, path: str, handle: Callable[[Route], Awaitable[None]]) -> None:
         """Hands all requests for the path to `handle`. Playwright's own `route` returns before a busy page
         knows of it, so this waits until a probe has been caught."""
-        probe = f"{self.url}static/api.js?probe"
+        probe = f"{self.url}static/base.css?probe"
         await self.page.route(self.url + path, handle)
         await self.page.route(lambda url: url == probe, lambda route: route.fulfill(status=202))
         async with asyncio.timeout(SECONDS_MAX):
@@ -323,7 +330,7 @@ class Tab:
     async def check_screen(self, name: str) -> None:
         """Nothing scrolls sideways, and axe-core finds nothing in light and dark. It skips the rest of the
         test without axe-core."""
-        require(AXE.exists(), "axe-core is not installed. Run `npm ci` in .ci/page.")
+        require(AXE.exists(), "axe-core is not installed. Run `npm ci`.")
         assert await self.page.evaluate(_TOO_WIDE) == [], name
         if not await self.page.evaluate("'axe' in window"):
             await self.page.evaluate(AXE.read_text("utf-8"))

@@ -19,7 +19,7 @@ from tests.bot.web.browser.desk import (
     saved_parts,
     type_in_rhythm,
 )
-from tests.bot.web.browser.tabs import PHONE
+from tests.bot.web.browser.tabs import PHONE, script_of
 from tests.bot.work_to_grade import points
 from tests.seeds import seeds
 
@@ -97,7 +97,11 @@ async def test_text_outside_a_field_reaches_the_editor_whole_and_changes_no_poin
     assert await points(site.client) == {}
 
 
-@pytest.mark.parametrize("late", ["static/app.js", "static/desk/screen.js", "api/actions/open_piece"])
+@pytest.mark.parametrize(
+    "late",
+    [script_of("index.html"), script_of("desk/screen.tsx"), "api/actions/open_piece"],
+    ids=["page", "desk", "work"],
+)
 async def test_a_sentence_stays_whole_while_the_page_loads(site: Site, late: str) -> None:
     await pile(site)
     tab = await at_desk(site)
@@ -109,7 +113,7 @@ async def test_a_sentence_stays_whole_while_the_page_loads(site: Site, late: str
     await tab.page.reload(wait_until="commit")
     request = await requests.get()
     await tab.page.wait_for_function(HAS_FIRST_SCRIPT)
-    await tab.page.evaluate("import('./static/desk/early_keys.js').then(() => {})")
+    await tab.page.evaluate("import('./static/early_keys.js').then(() => {})")
     await type_in_rhythm(tab, "st step? See 1", start)
     await request.continue_()
     await is_idle_at(tab, "S1")

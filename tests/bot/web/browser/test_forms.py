@@ -13,8 +13,7 @@ from tests.bot.web.room import set_assignment
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 TEXT = 'Say "why" \\ not.\nx=1 points=3'
-FILLED = """import(new URL("filled.js", document.querySelector("script[src]").src))
-    .then(({ filled }) => JSON.stringify(filled.state))"""
+FILLED = """import("./static/probe.js").then(({ filled }) => JSON.stringify(filled.state))"""
 
 
 @pytest.mark.long
@@ -101,6 +100,7 @@ async def test_an_assignment_is_created_and_changed_with_its_forms(site) -> None
     await grace.press("Save", "Late penalty: 10% of the points for every day started → none")
 
 
+@pytest.mark.usefixtures("probe")
 async def test_edits_outlive_a_typed_answer_and_an_ended_session_for_their_author_only(site) -> None:
     tab = await site.open("grace")
     tab.failures_allowed = "401|409"

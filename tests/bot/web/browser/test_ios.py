@@ -8,13 +8,13 @@ from tests.bot.web.browser.conftest import Site
 from tests.bot.web.browser.coursework import QUESTIONS, field
 from tests.bot.web.browser.desk import comment, keys, pile
 from tests.bot.web.browser.devices import until_stored_files
-from tests.bot.web.browser.tabs import PHONE, SECONDS_MAX, Tab
+from tests.bot.web.browser.tabs import PHONE, SECONDS_MAX, Tab, script_of
 from tests.bot.web.room import handed_in, set_assignment
 from tests.bot.work_to_grade import points
 from tests.lms_cluster.course_files import zipped
 from tests.waiting import eventually
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.asyncio(loop_scope="module"), pytest.mark.usefixtures("probe")]
 
 IOS = """{
   for (const type of ["beforeunload", "pagehide"])
@@ -34,9 +34,7 @@ IOS = """{
   };
 }"""
 COPIES = """async () => {
-  const module = (name) => import(new URL(name, document.querySelector("script[type=module]").src));
-  const [{ chat }, { copies }, { decryptJson }] = await Promise.all(
-    ["chat.js", "closed_tabs.js", "encryption.js"].map(module));
+  const { chat, copies, decryptJson } = await import("./static/probe.js");
   const read = copies().map(({ encrypted }) => encrypted && decryptJson(chat.state, encrypted));
   return JSON.stringify(await Promise.all(read));
 }"""
@@ -189,7 +187,7 @@ async def test_the_app_on_the_home_screen_hands_a_download_to_the_share_sheet(si
     ada = await site.open("ada", **PHONE)
     await ada.page.add_init_script(HOME_SCREEN)
     await ada.page.goto("about:blank")
-    async with ada.page.expect_response("**/share_sheet.js"):
+    async with ada.page.expect_response(ada.url + script_of("device/share_sheet.ts")):
         await ada.page.goto(f"{ada.url}#materials/M1")
     await ada.page.get_by_role("link", name="Download clocks.md").click()
     await expect(ada.button("Save or share")).to_be_visible()

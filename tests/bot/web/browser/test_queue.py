@@ -9,19 +9,17 @@ from tests.bot.web.browser.tabs import PHONE, Tab
 from tests.bot.web.sample_actions import add_samples
 from tests.waiting import eventually
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.asyncio(loop_scope="module"), pytest.mark.usefixtures("probe")]
 
 ACTION = "api/actions/sample_announce"
 _IS_STORED = """async ([text, hasFailed]) => {
-  const load = (name) => import(new URL(`static/${name}.js`, location));
-  const names = ["chat", "closed_tabs", "encryption"];
-  const [{ chat }, { copies, TAB }, { decryptJson }] = await Promise.all(names.map(load));
+  const { chat, copies, TAB, decryptJson } = await import("./static/probe.js");
   const copy = copies().find(({ name }) => name === TAB);
   const { actions = [] } = (await decryptJson(chat.state, copy?.encrypted).catch(() => null)) ?? {};
   return actions.some(({ data, failure }) => data.text === text && !!failure === hasFailed);
 }"""
 _ANNOUNCE = """async ([text, options]) =>
-  void (await import(new URL("static/actions.js", location))).act("sample_announce", { text }, options)"""
+  void (await import("./static/probe.js")).act("sample_announce", { text }, options)"""
 
 
 async def instructor(site: Site) -> Tab:

@@ -9,7 +9,7 @@ from playwright.async_api import expect
 from tests.bot.web.browser.conftest import Site
 from tests.bot.web.browser.devices import next_tab, until_stored_files
 from tests.bot.web.browser.slips import expire_dialog
-from tests.bot.web.browser.tabs import PHONE, Tab
+from tests.bot.web.browser.tabs import PHONE, Tab, script_of
 from tests.bot.web.client import text_of
 from tests.bot.web.room import announce, handed_in, set_assignment
 
@@ -67,7 +67,7 @@ async def test_a_student_hands_in_and_asks_for_a_regrade_without_the_conversatio
     await expect(field).to_have_accessible_name(re.compile(r"\?"))
     await field.fill(REASON)
     await ada.screenshot("task-question-phone")
-    late_place = await ada.hold("static/places/place.js")
+    late_place = await ada.hold(script_of("places/place.tsx"))
     await page.reload()
     await expect(field).to_have_value(REASON)
 

@@ -4,7 +4,7 @@ import pytest
 from playwright.async_api import expect
 
 from bot.client import RosterRow
-from tests.bot.web.browser.tabs import PHONE, press_enter
+from tests.bot.web.browser.tabs import PHONE, press_enter, script_of
 from tests.bot.web.documents import Course, png
 from tests.bot.web.panels import posts, result
 from tests.long_question import PROGRAM
@@ -160,7 +160,7 @@ async def test_the_button_of_a_draft_does_not_move_while_a_thread_loads(site) ->
     await expect(ada.view.get_by_label("Your reply")).to_be_visible()
     draft = ada.page.locator(".parked button")
     settled = await draft.bounding_box()
-    steps = [await ada.hold(path) for path in ("**/threads/place.js", "api/actions/thread")]
+    steps = [await ada.hold(path) for path in (script_of("threads/place.tsx"), "api/actions/thread")]
     await ada.page.reload(wait_until="commit")
     for held in steps:
         request = await held.get()

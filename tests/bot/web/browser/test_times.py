@@ -11,9 +11,6 @@ from tests.bot.web.room import set_assignment
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
-COURSE_TIME = """(day) => import(new URL("times.js", document.querySelector("script[src]").src))
-    .then(({ courseTimeOfTyped }) => courseTimeOfTyped(day, "00:59", "Europe/London"))"""
-
 
 async def expect_stamp(tab: Tab, zone: str) -> None:
     stamp = tab.replies("Essay").first.locator("time")
@@ -34,8 +31,6 @@ async def test_the_whole_page_has_the_browsers_clock_until_the_user_sets_another
     await ada.say("/settings zone=Europe/London", "Europe/London (now")
     await expect_stamp(ada, "Europe/London")
     await ada.shows("Fri 6 Nov 2037 23:30 IST (course time: Fri 18:00)")
-    summer, winter = [await ada.page.evaluate(COURSE_TIME, f"2037-10-{day}") for day in (25, 26)]
-    assert (summer, winter) == (" (course time: Sat 23:59)", "")
 
     await ada.button("Use this browser's time zone").click()
     await expect_stamp(ada, "Asia/Kolkata")

@@ -22,8 +22,8 @@ from tests.lms_cluster.course_files import zipped
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 _MOUNT = """async (first) => {
-    const {h, render} = await import("./static/ui.js");
-    const {Work, loadAhead} = await import("./static/viewer/work.js");
+    const {h, render, loadWork} = await import("./static/probe.js");
+    const {Work, loadAhead} = await loadWork();
     const frame = document.body.appendChild(document.createElement("div"));
     frame.style.cssText = "position: fixed; inset: 0; z-index: 99; display: flex";
     const onPlace = (place) => show({marks: [{id: "C1", label: "1", text: "−2: Why?", places: [place]}]});
@@ -54,6 +54,7 @@ async def middle(element: Locator) -> tuple[float, float]:
     return box["x"] + box["width"] / 2, box["y"] + box["height"] / 2
 
 
+@pytest.mark.usefixtures("probe")
 async def test_a_place_is_the_same_spot_under_any_rotation_crop_and_zoom(site: Site) -> None:
     course = Course(site.client)
     files = {"scan.pdf": scan(), "a.jpg": photo(), "b.webp": photo("WEBP")}
@@ -87,6 +88,7 @@ async def test_a_place_is_the_same_spot_under_any_rotation_crop_and_zoom(site: S
 
 
 @pytest.mark.long
+@pytest.mark.usefixtures("probe")
 async def test_the_mouse_and_the_keyboard_choose_lines_cells_and_boxes(site: Site) -> None:
     course = Course(site.client)
     files = {"ada.zip": zipped({"ada/sort.py": SORT}), "lab.ipynb": LAB, "photo.jpg": photo()}
@@ -131,6 +133,7 @@ async def test_a_material_opens_by_itself_after_a_long_conversion(site: Site, mo
 
 
 @pytest.mark.long
+@pytest.mark.usefixtures("probe")
 async def test_a_word_file_has_pages_with_places_and_keeps_comments_on_its_lines(
     site: Site, monkeypatch
 ) -> None:
@@ -167,6 +170,7 @@ async def test_a_word_file_has_pages_with_places_and_keeps_comments_on_its_lines
 
 
 @pytest.mark.long
+@pytest.mark.usefixtures("probe")
 async def test_a_finger_taps_a_point_and_draws_a_box(site: Site) -> None:
     course = Course(site.client)
     work = await course.hand_in("ada", await course.assign(), {"scan.pdf": scan()})
@@ -186,6 +190,7 @@ async def test_a_finger_taps_a_point_and_draws_a_box(site: Site) -> None:
     assert sum(await chosen(tab, "y", "height")) == 10000
 
 
+@pytest.mark.usefixtures("probe")
 async def test_work_that_was_loaded_ahead_is_in_the_first_render_until_the_sign_out(site: Site) -> None:
     course = Course(site.client)
     task = await course.assign()
@@ -259,8 +264,6 @@ async def test_a_student_gets_only_released_comments_in_the_panel_and_the_pdf(si
 
     await tab.resize({"width": 1280, "height": 800})
     await tab.screenshot("comments-desktop")
-    directions = "async (texts) => texts.map((await import('./static/viewer/parts.js')).directionOf)"
-    assert await tab.page.evaluate(directions, ["ليلى حداد's Clock", "ليلى حداد"]) == ["ltr", "rtl"]
     await ada.say(f"/submissions {work} comments=yes")
     (file,) = (await ada.shows("with comments"))["files"]
     assert (file["name"], await ada.download(file)) == ("Sorting with comments.pdf", content)

@@ -1,0 +1,1 @@
+var e=[];addEventListener(`keydown`,t=>{location.hash!==`#desk`||document.querySelector(`.desk, .chat`)?e.length=0:e.length<2e3&&e.push(t)});export{e as t};

@@ -1,0 +1,15 @@
+// A worker that typesets a formula, and reports only the size of the result. The page can end it at any time.
+
+import temml from "temml";
+
+function sizeOf({ latex, displayMode }: { latex: string; displayMode: boolean }) {
+  try {
+    return temml.renderToString(latex, { displayMode, throwOnError: true }).length;
+  } catch {
+    return Infinity;
+  }
+}
+
+addEventListener("message", ({ data }) => postMessage(sizeOf(data)));
+// Says that it is ready. The first formula is slow, so its time must not count.
+postMessage(sizeOf({ latex: "\\frac{x^2}{2}", displayMode: true }));

@@ -1,0 +1,44 @@
+// Builds the page of the web chat. The result is committed, so that users need no Node.js.
+
+import { defineConfig } from "vitest/config";
+
+/** The server names these files, so their names have no hash. */
+const NAMED = {
+  early_keys: "desk/early_keys.ts",
+  worker: "worker/index.ts",
+  base: "base.css",
+};
+
+export default defineConfig({
+  root: "bot/adapters/web/page",
+  // A course can be served below any path.
+  base: "./",
+  logLevel: "warn",
+  build: {
+    outDir: "../bundle",
+    emptyOutDir: true,
+    assetsDir: "static",
+    target: ["chrome111", "firefox126", "safari16.4"],
+    manifest: "manifest.json",
+    license: { fileName: "static/licences.md" },
+    modulePreload: { polyfill: false },
+    // The Content Security Policy allows no inlined fonts.
+    assetsInlineLimit: 0,
+    rolldownOptions: {
+      input: {
+        index: "index.html",
+        launch: "launch.html",
+        offline: "offline.html",
+        projector: "projector.html",
+        ...NAMED,
+      },
+      output: {
+        entryFileNames: ({ name }) => (name in NAMED ? "static/[name].js" : "static/[name]-[hash].js"),
+        assetFileNames: ({ names }) =>
+          names.includes("base.css") ? "static/base.css" : "static/[name]-[hash][extname]",
+      },
+    },
+  },
+  worker: { format: "es" },
+  test: { root: "tests/bot/web/page", testTimeout: 120_000 },
+});
