@@ -2,9 +2,11 @@
 
 import { defineConfig } from "vitest/config";
 
-/** The server names these files, so their names have no hash. */
+/** These are loaded by their names, which therefore have no hash. */
 const NAMED = {
   early_keys: "desk/early_keys.ts",
+  // As a worker of Vite, it would have its own copy of Temml, and the page would load that twice.
+  trial: "viewer/trial.ts",
   worker: "worker/index.ts",
   base: "base.css",
 };
@@ -39,6 +41,5 @@ export default defineConfig({
       },
     },
   },
-  worker: { format: "es" },
   test: { root: "tests/bot/web/page", testTimeout: 120_000 },
 });

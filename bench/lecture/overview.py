@@ -1,4 +1,4 @@
-"""Keeps a page's overview current, as `followOverview` in bot/adapters/web/page/overview.js does on a wide
+"""Keeps a page's overview current, as `followOverview` in bot/adapters/web/page/overview.tsx does on a wide
 screen. There the overview is always in view, so the page asks most often."""
 
 import asyncio

@@ -25,7 +25,7 @@ RETRY_SECONDS = 1.0
 TRANSIT_SECONDS = 45.0
 OUTBOX_MAX = 100
 WHOLE_BYTES_MAX, PART_BYTES = 1 << 20, 8 << 20
-"""As in the page's uploads.js."""
+"""As in the page's uploads.ts."""
 UPLINK_STEP_SECONDS = 0.1
 SAVED_MARK = "Saved"
 """What a field of a quiz shows instead of a reply."""
@@ -207,7 +207,7 @@ class Page:
             "replaces": 0,
         }
         body = {"id": str(uuid.uuid4()), "owner": self._snapshot["owner"], "data": data}
-        # As deadlines.js does, so that a slow request does not date the click after the end.
+        # As deadlines.ts does, so that a slow request does not date the click after the end.
         changed_at = min(clicked_at, (quiz["endsAt"] or math.inf) / 1000 - TRANSIT_SECONDS)
         outcome = await self._request("POST", "api/actions/save_answer", changed_at, json=body)
         return str(outcome.get("refusal", SAVED_MARK))
@@ -261,7 +261,7 @@ class Page:
             ask = partial(self._request, "POST", "api/actions/current_poll", json=body)
             try:
                 await ask()
-            except Refused:  # as `query` in actions.js does, if the sign-in has just renewed the cookie
+            except Refused:  # as `query` in actions.ts does, if the sign-in has just renewed the cookie
                 await ask()
 
     async def _read_overview(self, path: str) -> Json | None:

@@ -62,7 +62,7 @@ class _Writer:
         clicks = sorted(uniform(time.time(), end - LAST_SECONDS) for _ in QUESTIONS[1:])
         for question, at in enumerate([*clicks, end - uniform(0.2, LAST_SECONDS)]):
             await self.answer(question, at)
-        await asyncio.sleep(end + uniform(5, 15) - time.time())  # as quiz.js does
+        await asyncio.sleep(end + uniform(5, 15) - time.time())  # as quiz.tsx does
         await self._page.read_attempt(self._quiz)
         await self.student.sees("🔔.*Raft")
         await self._page.read_attempt(self._quiz)

@@ -1,7 +1,7 @@
 """The blocks that give a reply its structure: lists, facts and tables. A page draws them, and other services
 show their `text`.
 
-A new kind of block is a dataclass, and a component that `page/blocks.js` or `page/on_demand.js` names. Charts
+A new kind of block is a dataclass, and a component that `page/blocks.tsx` names. Charts
 are in `bot.replies.figures`. A reply has at most one primary button.
 """
 
@@ -102,7 +102,7 @@ class Row:
     menu: Sequence[Button] = ()
     """Shortcuts that only the page of a place offers."""
     picture: str = ""
-    """The name of an icon in `page/icons.js`, or "avatar" for the initials of the title."""
+    """The name of an icon in `page/icons.tsx`, or "avatar" for the initials of the title."""
 
     @property
     def text(self) -> Text:

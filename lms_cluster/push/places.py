@@ -1,4 +1,4 @@
-"""The place that a notification opens. `page/addresses.js` of the web chat defines these addresses."""
+"""The place that a notification opens. `page/addresses.ts` of the web chat defines these addresses."""
 
 from typing import Final
 

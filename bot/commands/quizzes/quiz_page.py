@@ -1,4 +1,4 @@
-"""A quiz as one page with fields, for the browser. `page/quiz.js` draws it, and sends `quiz_actions`."""
+"""A quiz as one page with fields, for the browser. `page/quiz.tsx` draws it, and sends `quiz_actions`."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace

@@ -34,7 +34,7 @@ class FindWriters:
 
 @dataclass(frozen=True, slots=True)
 class Writers(Block):
-    """`page/writers.js` keeps it current."""
+    """`page/writers.tsx` keeps it current."""
 
     request: FindWriters
     summary: str

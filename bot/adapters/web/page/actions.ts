@@ -23,11 +23,11 @@ export type Outcome<Result> = {
 };
 
 export type Options = {
-  /** Of the question to which the user has agreed. */
+  /** The digest of the effects in the question to which the user has agreed. */
   effects?: string;
   /** An action that does not succeed cancels those of its chain behind it. */
   chain?: string;
-  /** For one whose outcome the user does not wait for: its failure stays until `dismiss`. */
+  /** Names an action whose outcome the user does not wait for: its failure stays until `dismiss`. */
   label?: string;
   /** A message that already shows its effect: a later press on it waits for the outcome. */
   card?: number;
@@ -46,7 +46,7 @@ type Progress = {
   position?: number;
   /** When it was first sent. */
   postedMs?: number;
-  /** For a connection or for the nodes. */
+  /** Whether it waits for a connection or for the nodes. */
   isWaiting?: boolean;
   /** It is not sent again. */
   failure?: Outcome<any>;

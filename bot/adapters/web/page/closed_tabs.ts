@@ -13,7 +13,7 @@ import type { Save } from "./saves";
 export type Unsent = {
   owner: string;
   draft: Content;
-  /** For other recipients. */
+  /** Unsent texts for other recipients. */
   drafts?: Parked[];
   items: import("./outbox").Item[];
   forms?: Filled[];
@@ -27,7 +27,7 @@ export type Unsent = {
 };
 
 type Copy = {
-  /** In localStorage. */
+  /** Its key in localStorage. */
   name: string;
   tab: string;
   owner: string;

@@ -5,11 +5,11 @@ import { Store } from "./store";
 import type { Upload } from "./uploads";
 
 export type Filled = {
-  /** Of the form's dialog. The next question of that dialog continues with these values. */
+  /** The tag of the form's dialog. The next question of that dialog continues with these values. */
   tag: string;
   /** The user has opened a form that is folded. */
   isOpen: boolean;
-  /** Since its last edit. */
+  /** Whether it was sent since its last edit. */
   isSent?: boolean;
   /** By argument. With `rows`, `value` is their text. */
   edits: Record<string, { label: string; before: string; value: string; rows?: GridRow[] }>;
@@ -39,7 +39,7 @@ export const ticked = new Store({ folder: null as Ticked | null });
 /** The grid for rating a team. */
 export type Rated = {
   assignment: string;
-  /** By the names of the fields. */
+  /** The values by the names of the fields. */
   values: Record<string, string>;
 };
 

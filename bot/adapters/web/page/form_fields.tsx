@@ -15,7 +15,7 @@ type Props = {
   field: Pick<Field, "name" | "label" | "kind" | "required" | "choices" | "time"> & Partial<Field>;
   block: Pick<FormBlock, "zone"> & Partial<FormBlock>;
   id: string;
-  /** As one would type it. */
+  /** The value as one would type it. */
   value: string;
   onChange: (value: string) => void;
   error?: string;

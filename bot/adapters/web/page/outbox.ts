@@ -22,7 +22,7 @@ type Sending = {
   status: "sending" | "waiting" | "refused";
   /** When the user sent it, by the clock of this device. */
   sentMs?: number;
-  /** Of the refusal. */
+  /** The reason of the refusal. */
   reason?: string;
   press?: string;
   /** A command that the fields of the message `pressedOn` have written. */
@@ -42,7 +42,7 @@ type Sending = {
   account?: string;
   /** The query with which the OpenID provider has sent the browser back. */
   provider?: string;
-  /** From the password field. */
+  /** Whether it comes from the password field. */
   secret?: boolean;
   /** Never shown, stored or given back. */
   hidden?: boolean;

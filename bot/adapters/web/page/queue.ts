@@ -19,7 +19,7 @@ type Rules<Item> = {
   next: () => Item | undefined;
   /** It neither waits for other kinds nor holds them up. */
   isUrgent?: (item: Item) => boolean;
-  /** Is called for each attempt. */
+  /** It is called for each attempt. */
   request: (item: Item) => { path: string; body: object };
   /** An entry that stays is sent again. */
   settle: (item: Item, body: any) => void | Promise<void>;

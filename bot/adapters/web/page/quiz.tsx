@@ -26,7 +26,7 @@ import { useChanges, useStore } from "./store";
 import { _ } from "./texts";
 import "./quiz.css";
 
-/** As it is stored. */
+/** An answer as it is stored. */
 type Answer = FieldAnswer & { note?: string };
 
 export type Quiz = {
@@ -46,7 +46,7 @@ export type Quiz = {
 type Entry = {
   question: Question;
   number: number;
-  /** Of its element. */
+  /** The id of its element. */
   id: string;
   field: string;
   answer: Answer;

@@ -23,7 +23,7 @@ export type Question = {
 
 type Props = {
   question: Question;
-  /** Of the question's element; its parts add to it. */
+  /** The id of the question's element; its parts add to it. */
   id: string;
   words: string;
   /** The right choices, once the answer is checked. */

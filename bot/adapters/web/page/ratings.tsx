@@ -11,7 +11,7 @@ import "./ratings.css";
 type Block = {
   assignment: string;
   criteria: string[];
-  /** With a score for each criterion. */
+  /** Each member has a score for each criterion. */
   members: { username: string; name: string; scores: (number | null)[] }[];
   scoreMax: number;
   comment: string;

@@ -5,7 +5,7 @@ import type { Upload } from "./uploads";
 
 /** What a block can do in the place where it is shown. */
 export type Controls = {
-  /** Of the message. */
+  /** The id of the message. */
   id: number;
   /** False once the reply has lost that button. */
   offers: (button: Button) => boolean;
@@ -14,12 +14,12 @@ export type Controls = {
   pressed: string | undefined;
   /** A command that fields have written; see `commandLine`. */
   send: (line: string, files?: Upload[], values?: FormValues) => void;
-  /** For a command within a text. */
+  /** Handles a command within a text. */
   onCommand: ((command: string) => void) | undefined;
   /** Whether what the panel has is shown too. */
   isWhole: boolean;
   openPanel?: () => void;
-  /** Only if a task shows the message. */
+  /** Given only if a task shows the message. */
   closeTask?: () => void;
 };
 

@@ -1,4 +1,4 @@
-"""Notes in a document, and the limits of its size. page/viewer/elements.js shows each kind of element."""
+"""Notes in a document, and the limits of its size. page/viewer/elements.tsx shows each kind of element."""
 
 from documents.model import Element, element
 

@@ -15,11 +15,11 @@ export type TableRow = {
   /** The title as text. */
   name: string;
   key?: string;
-  /** If it is more than the name. A click on the row goes to its `.row-target`. */
+  /** The title, if it is more than the name. A click on the row goes to its `.row-target`. */
   title?: ComponentChildren;
   /** Whether it has one. */
   opens?: boolean;
-  /** For the columns after the first. */
+  /** The cells of the columns after the first. */
   cells: ComponentChildren[];
   /** An icon or an `Avatar`. */
   picture?: ComponentChildren;
@@ -29,9 +29,9 @@ export type TableRow = {
   actions?: ComponentChildren;
   /** Buttons behind the three dots. */
   menu?: ComponentChildren;
-  /** Of its element. */
+  /** Further attributes of its element. */
   attributes?: object;
-  /** For dragging. */
+  /** The handle for dragging. */
   handle?: ComponentChildren;
   /** A form across all columns. */
   below?: ComponentChildren;
@@ -41,13 +41,13 @@ export type TableGroup = {
   rows: TableRow[];
   key?: string;
   heading?: string;
-  /** After the heading. */
+  /** It is shown after the heading. */
   note?: ComponentChildren;
-  /** At the end of the heading. */
+  /** They are shown at the end of the heading. */
   actions?: ComponentChildren;
   /** With it, a group without rows is shown too. */
   menu?: ComponentChildren;
-  /** Of its element. */
+  /** Further attributes of its element. */
   attributes?: object;
   handle?: ComponentChildren;
   /** The heading. */

@@ -22,7 +22,7 @@ type Bookmark = {
   /** Without it, the nodes choose one from the pile. */
   piece: PieceKeyData | null;
   pile: Pile;
-  /** While the grader goes through graded work. */
+  /** Set while the grader goes through graded work. */
   check: Check | null;
   /** The address to return to after this one submission. */
   origin: string;

@@ -23,7 +23,7 @@ export type Note = {
   opens?: boolean;
   /** The grader has chosen its piece in the list, and stays with their own if it is refused. */
   isListed?: boolean;
-  /** That of the save which has led to it. */
+  /** The receipt of the save which has led to it. */
   receipt?: string;
   /** The piece to show when it has succeeded. */
   reopens?: PieceKeyData;

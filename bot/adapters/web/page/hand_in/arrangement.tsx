@@ -30,9 +30,9 @@ export type Props = {
   isBusy?: boolean;
   /** It only shows the files. */
   isFixed?: boolean;
-  /** A further one. */
+  /** A further button. */
   button?: ComponentChildren;
-  /** Below the files. */
+  /** They are shown below the files. */
   children?: ComponentChildren;
 };
 

@@ -1,4 +1,4 @@
-// The work on the sheets. `works.js` loads only when there is some, and then sends it.
+// The work on the sheets. `works.ts` loads only when there is some, and then sends it.
 
 import { Kind } from "../queue";
 import type { Receipt, Work } from "./works";

@@ -23,7 +23,7 @@ export type Work = {
   position?: number;
   text: string;
   files: Upload[];
-  /** By the key of each file. */
+  /** The arrangement of each file, by its key. */
   arranged: Record<string, { turns?: number; answers?: SheetAnswer[] }>;
   sheet?: WorkSheet;
   /** Replaces that of the sheet after a press that has to be confirmed again. */
@@ -37,9 +37,9 @@ export type Work = {
 
 type Press = {
   id: string;
-  /** By the clock of this device. */
+  /** When it was sent, by the clock of this device. */
   sentMs: number;
-  /** Which the student has seen. */
+  /** The card that the student has seen. */
   card: WorkCard;
   /** Likewise, as JSON. */
   warnings: string;
@@ -48,7 +48,7 @@ type Press = {
   /** When the hand-in was first sent. */
   postedMs?: number;
   onlyTime?: boolean;
-  /** For a connection or for the nodes. */
+  /** Whether it waits for a connection or for the nodes. */
   isWaiting?: boolean;
 };
 

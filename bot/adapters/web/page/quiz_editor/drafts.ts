@@ -10,7 +10,7 @@ export type Question = EditedQuestion & { key: string };
 export type Content = Omit<EditedQuiz, "questions"> & { questions: Question[] };
 
 export type Draft = {
-  /** Of the quiz; empty for a new one. */
+  /** The id of the quiz; empty for a new one. */
   id: string;
   /** The stored quiz that the user has seen. */
   base: EditedQuiz;

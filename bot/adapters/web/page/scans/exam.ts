@@ -20,9 +20,9 @@ type State = {
   uploads: Upload[];
   /** The page that is enlarged. */
   opened: { paper: Paper; index: number } | null;
-  /** Of the last read. */
+  /** Why the last read has failed. */
   failure: string;
-  /** Of a write. */
+  /** Why a write was refused. */
   refusal: string;
   questions: { text: string; answer: (agrees: boolean) => void }[];
 };

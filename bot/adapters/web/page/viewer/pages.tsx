@@ -25,10 +25,10 @@ type Props = {
   /** The page that was loaded first, or a picture. Other pages have its shape until they arrive. */
   first: Element;
   source: Part["source"];
-  /** Which can have quotes. */
+  /** The source of the first page, which can have quotes. */
   firstSource: Part["source"];
   name: string;
-  /** Of the first page that is above the view, unless it has a quote. */
+  /** The share of the first page that is above the view, unless it has a quote. */
   share: number;
   zoom: number;
   onZoom: (zoom: number) => void;

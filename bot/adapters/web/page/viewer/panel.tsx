@@ -27,7 +27,7 @@ type Screen = {
 type Props = {
   subject: Subject;
   spot?: Spot;
-  /** If the caller decides when it has the whole screen. */
+  /** Given if the caller decides when it has the whole screen. */
   screen?: Screen;
   /** Missing within a place, which has the title. */
   onClose?: () => void;

@@ -20,7 +20,7 @@ const MOVES: Record<string, [number, number]> = {
 
 type Props = {
   src: string;
-  /** Of what is marked. */
+  /** The name of what is marked. */
   label: string;
   box: Box | null;
   /** At the end of a drag, and after Enter. */

@@ -20,7 +20,7 @@ import "./work.css";
 type Props = {
   /** The id of the submission. */
   item: string;
-  /** If the caller has already read them. */
+  /** The parts, if the caller has already read them. */
   parts?: ItemPart[];
   marks?: ShownMark[];
   /** A place that waits for its comment. */

@@ -26,7 +26,7 @@ export function hiddenName(name: string, number: number | string) {
 type Props = {
   source: WorkSource;
   file: WorkFile;
-  /** As the reader sees it. */
+  /** The name that the reader sees. */
   name: string;
   /** Those of the file and its members. */
   pins: Pin[];
