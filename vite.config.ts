@@ -27,6 +27,7 @@ export default defineConfig({
     // The Content Security Policy allows no inlined fonts.
     assetsInlineLimit: 0,
     rolldownOptions: {
+      checks: { bundlerTimings: false },
       input: {
         index: "index.html",
         launch: "launch.html",

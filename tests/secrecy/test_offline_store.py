@@ -90,7 +90,7 @@ async def test_the_store_has_no_secret_and_follows_the_course_and_the_session(si
     # The next user begins anew, and loses it all when the session is ended from elsewhere.
     await tab.sign_in("linus")
     await keep(tab, corrected)
-    assert f"{tab.url}stored/offline/index.html" in await cached(tab)
+    assert f"{tab.url}stored/offline.html" in await cached(tab)
     linus = await site.other("linus")
     await linus.say("/whoami unlink")
     await until_stored(tab, lambda stored: not stored)

@@ -37,7 +37,7 @@ export function typeset(written: string, displayMode: boolean, target: HTMLEleme
 /** Even a short formula can take hours, as one with 30 nested \\llap. So a worker tries a student's first. */
 async function passesTrial(latex: string, displayMode: boolean, scope: FormulaScope) {
   if (!worker) {
-    worker = new Worker(new URL(/* @vite-ignore */ "trial.ts", import.meta.url), { type: "module" });
+    worker = new Worker(new URL(/* @vite-ignore */ "trial.js", import.meta.url), { type: "module" });
     await nextSize(START_MILLISECONDS_MAX);
   }
   if (!worker) {
