@@ -40,6 +40,7 @@ SHOWN = {
     "multicolumn": "{{{",
     "multirow": "[{[{[{",
     "parbox": "[[[{{",
+    "makebox": "[[{",
     "resizebox": "*{{{",
     "scalebox": "{[{",
     "rotatebox": "[{{",
@@ -49,7 +50,6 @@ UNSEEN = {
     **dict.fromkeys(("maketitle", "pause", "tableofcontents", "hline"), ""),
     **dict.fromkeys(("label", "index", "cline", "bibliographystyle", "pagestyle"), "{"),
     **dict.fromkeys(("thispagestyle", "hypersetup", "bibliography", "stepcounter"), "{"),
-    **dict.fromkeys(("vspace", "hspace"), "*{"),
     **dict.fromkeys(("setcounter", "addtocounter", "setlength", "addtolength", "fontsize"), "{{"),
     **dict.fromkeys(("addcontentsline", "definecolor"), "{{{"),
     "rule": "[{{",
@@ -57,6 +57,12 @@ UNSEEN = {
     **dict.fromkeys(("includegraphics", "includesvg"), "*[{"),
 }
 """Commands whose arguments are not shown."""
+SPACES = {
+    **dict.fromkeys(("hfill", "hfil", "dotfill", "hrulefill", "enspace", "tab"), ""),
+    **dict.fromkeys(("par", "newline", "linebreak", "smallskip", "medskip", "bigskip", "newpage"), ""),
+    **dict.fromkeys(("vspace", "hspace"), "*{"),
+}
+"""Commands that keep two words apart."""
 REFERENCES = ("ref", "autoref", "cref", "Cref", "eqref", "pageref", "vref")
 QUANTITIES = {"SI": "[{[{", "qty": "[{{"}
 UNITS = {
@@ -128,6 +134,8 @@ FORMULAS = (
 PARAGRAPH_CHARACTERS_MIN = 200
 HEADING_START, HEADING_END, NEW_LINE, ITEM = "\ue001\ue002\ue003\ue004"
 """Private characters that mark the structure until the text is split into sections."""
+SPACE = "\ue006"
+"""Becomes a space where the text has none."""
 _AROUND_ITEM = re.compile(rf"(?:(?<!\s)\s++)?{ITEM}\s*")
 
 
@@ -139,7 +147,7 @@ def walker_context() -> Any:
         "homeroom",
         prepend=True,
         macros=[
-            *(MacroSpec(*known) for known in (SHOWN | UNSEEN | QUANTITIES).items()),
+            *(MacroSpec(*known) for known in (SHOWN | UNSEEN | SPACES | QUANTITIES).items()),
             *(MacroSpec(name, "*{") for name in REFERENCES),
             *(MacroSpec(name, "{") for name in ("textsuperscript", "textsubscript", "ensuremath")),
         ],
@@ -160,6 +168,8 @@ def text_context() -> Any:
             *(MacroTextSpec(name, _heading) for name in (*HEADINGS, "frametitle")),
             *(MacroTextSpec(name, _struck) for name in STRUCK),
             *(MacroTextSpec(name, "") for name in UNSEEN),
+            *(MacroTextSpec(name, SPACE) for name in SPACES),
+            *(MacroTextSpec(name, _box) for name in ("parbox", "makebox")),
             *(MacroTextSpec(name, "…") for name in REFERENCES),
             *(MacroTextSpec(name, _quantity) for name in QUANTITIES),
             *(MacroTextSpec(*known) for known in (UNITS | SYMBOLS).items()),
@@ -188,6 +198,10 @@ def text_context() -> Any:
 
 def _last_argument(node: Any, l2tobj: Any) -> str:
     return str(l2tobj.nodelist_to_text([node.nodeargd.argnlist[-1]])) if node.nodeargd else ""
+
+
+def _box(node: Any, l2tobj: Any) -> str:
+    return f"{SPACE}{_last_argument(node, l2tobj)}{SPACE}"
 
 
 def _heading(node: Any, l2tobj: Any) -> str:

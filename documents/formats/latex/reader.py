@@ -1,17 +1,19 @@
 """LaTeX: a section for each heading or slide, formulas as text, and code as written."""
 
 import re
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping, Sequence
+from itertools import pairwise
 from typing import Any
 
 from pylatexenc.latex2text import LatexNodes2Text
-from pylatexenc.latexwalker import LatexToken, LatexWalker
+from pylatexenc.latexwalker import LatexCharsNode, LatexGroupNode, LatexMacroNode, LatexToken, LatexWalker
 
 from documents.formats.latex.commands import (
     HEADING_END,
     HEADING_START,
     ITEM,
     NEW_LINE,
+    SPACE,
     text_context,
     walker_context,
 )
@@ -21,8 +23,9 @@ from documents.model import Section, numbered_sections
 from documents.text import code, decode
 
 _CODE = "\ue005"
-_MARKS = re.compile("[\ue001-\ue005]")
+_MARKS = re.compile("[\ue001-\ue006]")
 _AROUND_NEW_LINE = re.compile(rf"(?:(?<!\s)\s++)?{NEW_LINE}\s*")
+_BETWEEN_WORDS = re.compile(rf"(?<=[^\s{SPACE}]){SPACE}++(?=[^\s.,;:!?)])")
 _INDENTATION = re.compile(r"^[ \t]+", re.MULTILINE)
 
 _WRAPPED_LINE = re.compile(
@@ -66,6 +69,10 @@ _NEW_ENVIRONMENT = re.compile(
 )
 r"""Its halves have a \begin or an \end alone."""
 _COMMAND = re.compile(r"\\([A-Za-z]+)")
+_PARAMETER = re.compile("#([1-9])")
+_LAST_COMMAND = re.compile(r"\\[A-Za-z]++\Z")
+_OPTIONS = re.compile(r"\*?(?:\[[^\[\]]*\])*")
+_SPACE = LatexCharsNode(chars=SPACE)
 EXPANSIONS_DEEP_MAX = 5
 _WORD = re.compile(r"[^\W\d_]{4}")
 _TEXT_MARKUP = re.compile(r"(?<!\\)[%$]|\\(?:item|frametitle|note|tt)\b")
@@ -87,6 +94,15 @@ class _Walker(LatexWalker):  # type: ignore[misc]
 
 
 class _Converter(LatexNodes2Text):  # type: ignore[misc]
+    def nodelist_to_text(self, nodelist: Sequence[Any]) -> str:
+        return str(super().nodelist_to_text(_with_separate_arguments(nodelist)))
+
+    def environment_node_to_text(self, node: Any) -> str:
+        if walker_context().get_environment_spec(node.environmentname) is None:
+            # Its arguments follow as those of a command do.
+            node.nodelist.insert(0, LatexMacroNode(macroname=""))
+        return str(super().environment_node_to_text(node))
+
     def math_node_to_text(self, node: Any) -> str:
         """The library drops what it does not know, and the braces that hold terms together."""
         text = formula_as_text("".join(each.latex_verbatim() for each in node.nodelist))
@@ -100,6 +116,23 @@ class _Converter(LatexNodes2Text):  # type: ignore[misc]
             if not _TEXT_MARKUP.search(source):
                 return formula_as_text(source)
         return str(super().group_node_to_text(node))
+
+
+def _with_separate_arguments(nodes: Sequence[Any]) -> Iterator[Any]:
+    """The library takes the arguments of an unknown command for groups, and would join their words. A single
+    argument may be a part of a word."""
+    arguments: int | None = None  # how many of them have text so far
+    for node in nodes:
+        is_group = isinstance(node, LatexGroupNode)
+        if arguments and (arguments > 1 or (is_group and node.nodelist)):
+            yield _SPACE
+        yield node
+        if isinstance(node, LatexMacroNode):
+            arguments = None if walker_context().get_macro_spec(node.macroname) else 0
+        elif arguments is not None and is_group:
+            arguments += bool(node.nodelist)
+        elif not (isinstance(node, LatexCharsNode) and _OPTIONS.fullmatch(node.chars)):
+            arguments = None
 
 
 def read_latex(content: bytes) -> list[Section]:
@@ -135,6 +168,7 @@ def read_latex(content: bytes) -> list[Section]:
 def _as_text(source: str) -> str:
     nodes, _, _ = _Walker(source, latex_context=walker_context(), tolerant_parsing=True).get_latex_nodes()
     text = str(_Converter(latex_context=text_context()).nodelist_to_text(nodes))
+    text = _BETWEEN_WORDS.sub(" ", text).replace(SPACE, "")
     return _INDENTATION.sub("", _AROUND_NEW_LINE.sub("\n", text.replace(ITEM, NEW_LINE)))
 
 
@@ -163,8 +197,16 @@ def _expanded(text: str, commands: Mapping[str, tuple[int, str]], depth: int = E
             arguments.append(group[1] or group[2] or "")
             after = group.end()
         if len(arguments) == count_of_arguments:
-            for number, argument in enumerate(arguments, 1):
-                replacement = replacement.replace(f"#{number}", argument)
-            parts += [text[end : command.start()], _expanded(replacement, commands, depth - 1)]
+            pieces = _PARAMETER.split(replacement)
+            pieces[1::2] = ["".join(arguments[int(each) - 1 : int(each)]) for each in pieces[1::2]]
+            parts += [text[end : command.start()], _expanded(_joined(pieces), commands, depth - 1)]
             end = after
-    return "".join((*parts, text[end:]))
+    return _joined([*parts, text[end:]])
+
+
+def _joined(pieces: Sequence[str]) -> str:
+    """The letters of one piece must not become part of the command that ends the piece before."""
+    return "".join(
+        f" {piece}" if piece[0].isalpha() and _LAST_COMMAND.search(before) else piece
+        for before, piece in pairwise(["", *filter(None, pieces)])
+    )
