@@ -55,12 +55,14 @@ _KEY_COLUMN = re.compile(
     r"(?i)correct|right|richtig|korrekt|lösung|solution|(?:answer )?key$|answers?$|antwort$"
 )
 QUIZ_FILE_BYTES_MAX = 2 * 1024 * 1024
-_QUIZ_SUFFIXES = frozenset({".txt", ".md", ".gift", ".xml", ".csv"})
+_QUIZ_SUFFIXES = frozenset({".txt", ".md", ".gift", ".xml", ".csv", ".tsv"})
 QUIZ_ANSWER = re.compile(
     rb"^\* .*\n- |^- .*\n\* |\?\s*+(?:- \[ \].*\n){0,9}- \[x\]|^\*[a-eA-E][.)] |[?.]\r?\n= ?\w"  # choices
     rb"|^ANSWER: [A-Z]\r?$|\{\s*+[=~][^{}=~]++[=~]|<answer fraction="  # Aiken, GIFT and Moodle's XML
     rb"|^\[\*\] |^Quiz title:|^\d{1,4}\.\s.*\?\r?\n(?:\*\s{2}|=\s+\[)|^\[matching\]"  # text2qti, and pairs
     rb"|<questestinterop"  # QTI
+    rb"|^(?:\xef\xbb\xbf)?(?:M[AC]\t.*\t(?i:correct)|TF\t.*\t(?i:true|false))\b"  # Blackboard
+    rb"|^(?:FIB|MAT|NUM)\t[^\t\n]*[?._]\t"
     rb"|\A(?i:\W*+question\b.*[,;]\W?(?:answer|correct|right))",  # a table
     re.MULTILINE,
 )

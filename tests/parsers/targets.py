@@ -327,6 +327,7 @@ PARSERS = (
     _quiz("gift.txt", quizzes.GIFT),
     _quiz("lettered.txt", quizzes.AIKEN, quizzes.RESPONDUS),
     _quiz("text2qti.txt", samples.TEXT2QTI),
+    _quiz("blackboard.txt", quizzes.BLACKBOARD),
     _quiz("table.csv", quizzes.TABLE),
     _quiz("moodle.xml", quizzes.MOODLE, exams.MOODLE),
     _quiz("qti.xml", quizzes.QTI, exams.qti(exams.group(1, exams.item("A?") + exams.item(exams.img("red"))))),

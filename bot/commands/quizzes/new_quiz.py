@@ -95,7 +95,7 @@ _FORMAT = N_(
     "= 2\n"
     "\n"
     "* marks the right choice, = a number or a short text. A line [essay] asks for a text that you grade. "
-    "I also read GIFT, Aiken, text2qti, Moodle XML, Canvas QTI, Word and tables."
+    "I also read GIFT, Aiken, text2qti, Blackboard, Moodle XML, Canvas QTI, Word and tables."
 )
 
 
@@ -223,7 +223,7 @@ async def _title_in_file(chat: Chat, values: QuestionSource) -> str | None:
         _FORMAT,
         files_max=1,
         label=N_("Or a file with the questions"),
-        hint=N_("Also GIFT, Aiken, text2qti, Moodle XML, Canvas QTI, Word or a table."),
+        hint=N_("Also GIFT, Aiken, text2qti, Blackboard, Moodle XML, Canvas QTI, Word or a table."),
     ),
     confirm=AmendableConfirmation(preview_quiz, amend=choose_state, by_buttons=True),
     submit_label=label_in_week,

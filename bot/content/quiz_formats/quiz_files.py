@@ -19,6 +19,7 @@ from bot.client import QuestionGroup, QuizQuestion
 from bot.content.files.archives import ReceivedArchive
 from bot.content.files.code_pages import guess_remark
 from bot.content.quiz_formats.accounting import Aside, Imported, Ledger, Line, Reading
+from bot.content.quiz_formats.blackboard import is_blackboard, read_blackboard, rows_between_tabs
 from bot.content.quiz_formats.gift import gift_marks, read_gift
 from bot.content.quiz_formats.giveaways import (
     checked,
@@ -57,6 +58,7 @@ LEFT_OUT_MAX = 100
 """Reading stops after so many questions were left out, as it does when the quiz is full."""
 ALL = range(1, PLACE_MAX + 1)
 
+_START_BYTES = 4096
 _SETTINGS_FILE = "assessment_meta.xml"
 _XML_ENCODING = re.compile(r"""\A(\s*<\?xml[^<>]*?)encoding\s*=\s*["'][\w.:-]*["']""")
 _XML = re.compile(r"\s*<(?:\?|!--|!DOCTYPE|quiz\b|questestinterop\b)")
@@ -82,11 +84,14 @@ def read_quiz_file(
     """`places`: which questions of the file, from 1. A heading with the quiz's `title` is not named as left
     out. `pictures` gets the contents of the pictures. Raises BadValue."""
     pictures = pictures or Pictures()
-    if is_workbook(content) or name.lower().endswith((".csv", ".tsv")):
+    if is_workbook(content) or (
+        name.lower().endswith((".csv", ".tsv")) and not _has_tabs_of_blackboard(content)
+    ):
         rows, remark = csv_files.read_rows(content)
         if is_workbook(content):
             _refuse_unsettled([cell for row in rows for cell in row.cells if re.search("~~[^~]+~~", cell)])
-        return _with_remark(_quiz_of(read_table(rows), places, title), remark)
+        reading = read_blackboard(rows) if is_blackboard(rows[:1]) else read_table(rows)
+        return _with_remark(_quiz_of(reading, places, title), remark)
     if content.startswith(b"PK\x03\x04"):
         return _read_archive(name, content, places, title, pictures)
     _require_size(name, len(content), XML_BYTES_MAX)
@@ -103,6 +108,11 @@ def read_quiz_file(
     return _with_remark(read_questions(text, places, name, title, pictures), remark)
 
 
+def _has_tabs_of_blackboard(content: bytes) -> bool:
+    """Its quotation marks do not follow the rules of CSV."""
+    return is_blackboard(rows_between_tabs(text_files.readable_start(content, _START_BYTES))[:1])
+
+
 def _with_remark(quiz: ReadQuiz, remark: str) -> ReadQuiz:
     return replace(quiz, remarks=(remark, *quiz.remarks)) if remark else quiz
 
@@ -110,9 +120,11 @@ def _with_remark(quiz: ReadQuiz, remark: str) -> ReadQuiz:
 def read_questions(
     text: str, places: range = ALL, name: str = "", title: str = "", pictures: Pictures | None = None
 ) -> ReadQuiz:
-    """Reads a text in our own format, GIFT, Aiken, Respondus or that of text2qti. Raises BadValue."""
+    """Reads a text in our own format, GIFT, Aiken, Respondus, text2qti or Blackboard. Raises BadValue."""
     _require_size(name, len(text), TEXT_BYTES_MAX)
     text = without_control_characters("\n".join(text.splitlines()))
+    if is_blackboard(rows := rows_between_tabs(text)):
+        return _quiz_of(read_blackboard(rows), places, title)
     as_gift, as_lettered, as_own = gift_marks(text), lettered_marks(text), own_marks(text)
     # In doubt it is text2qti's: another reader would show its feedback and answers to students.
     if 2 * text2qti_marks(text) > max(as_gift, as_lettered, as_own):
@@ -159,8 +171,8 @@ def _require_size(name: str, size: int, size_max: int) -> None:
 def _unknown_format() -> BadValue:
     return BadValue(
         _(
-            "Please send a plain text file, Word (docx), a table, GIFT, Aiken, Moodle XML or "
-            "QTI 1.2 from Canvas."
+            "Please send a plain text file, Word (docx), a table, GIFT, Aiken, Blackboard's tabs, "
+            "Moodle XML or QTI 1.2 from Canvas."
         )
     )
 

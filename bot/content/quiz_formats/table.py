@@ -21,6 +21,7 @@ from bot.content.quiz_formats.imported import (
 from bot.content.quiz_formats.matching import matching_key, split_pair
 from bot.content.quiz_formats.typed_answers import parse_key
 from bot.content.tables.spoilt_cells import may_be_spoilt, please_check
+from bot.content.tables.two_headers import joined_names
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.i18n import _
@@ -113,17 +114,19 @@ class _Row:
 def read_table(rows: Sequence[Row]) -> Reading:
     """Raises BadValue if it lacks the columns."""
     for at, header in enumerate(rows[:TITLE_ROWS_MAX]):
-        names = header.cells[:COLUMNS_MAX]
+        header_rows = rows[at : at + 2] if _names_choices_below(rows[at : at + 2]) else [header]
+        names = joined_names(header.cells, header_rows[-1].cells)[:COLUMNS_MAX]
         columns = list(map(_column, names))
         # Without its choices, the letter of the right one would become a typed answer.
         lacks_choices = "other_choices" in columns and not {"choice", "wrong"} & set(columns)
         if {"question", "right"} <= set(columns) and not lacks_choices:
             # In Kahoot's template, one of the right choices is enough.
-            one_is_enough = "(s)" in header.cells[columns.index("right")]
+            one_is_enough = "(s)" in names[columns.index("right")]
             numbers = _choice_numbers(names)
             places = _places(sorted(numbers.values()))
             below = [
-                _Row(_choices(numbers, row), places, _by_column(columns, row), row) for row in rows[at + 1 :]
+                _Row(_choices(numbers, row), places, _by_column(columns, row), row)
+                for row in rows[at + len(header_rows) :]
             ]
             unread = [
                 Aside([line], _("The column “{name}” is not read.", name=phrases.shorten(names[line.place])))
@@ -131,7 +134,8 @@ def read_table(rows: Sequence[Row]) -> Reading:
                 for line in row.lines.get("", ())
             ]
             parts = chain[Imported | Aside](
-                [Aside(_lines(header)), *unread], _read(below, one_is_enough=one_is_enough)
+                [*(Aside(_lines(row)) for row in header_rows), *unread],
+                _read(below, one_is_enough=one_is_enough),
             )
             return Reading([line for row in rows for line in _lines(row)], parts)
     raise BadValue(
@@ -140,6 +144,16 @@ def read_table(rows: Sequence[Row]) -> Reading:
             "“Option 2” and so on."
         )
     )
+
+
+def _names_choices_below(rows: Sequence[Row]) -> bool:
+    """Whether the second row continues the header, as "A", "B" and "C" do below one heading "Answers"."""
+    if len(rows) < 2:
+        return False
+    upper, lower = (row.cells[:COLUMNS_MAX] for row in rows)
+    above, below = ([_column(name) for name in names if name] for names in (upper, lower))
+    has_choices = {"choice", "wrong"} & set(above)
+    return "question" in above and not has_choices and all(below) and below.count("choice") > 1
 
 
 def _plain(name: str) -> str:

@@ -14,6 +14,7 @@ from dataclasses import dataclass, replace
 
 from bot.client import LmsError
 from bot.content.files.code_pages import guess_remark
+from bot.content.tables.two_headers import first_of_two, joined_names
 from bot.core import phrases
 from bot.core.bad_values import BadFiles
 from bot.core.i18n import AnyText, _, ngettext
@@ -40,6 +41,7 @@ linear time."""
 _DELIMITER = re.compile(r".*[;\t\r\n]\s*", re.DOTALL)
 """Where a spreadsheet with another delimiter than the comma starts a new cell. Quotes can follow."""
 _CONTROL = re.compile(r"[\x01-\x08\x0b\x0c\x0e-\x1f\x7f-\x84\x86-\x9f]")
+_NUMBER = re.compile(r"[\d.,]+")
 _ROW_FIELD = re.compile(r"(?:rows|grades)\[(\d+)\](?:\.(?:rubric\.)?(.+))?")
 
 
@@ -69,13 +71,14 @@ class BadSheet(BadFiles):
 
 @dataclass(frozen=True, slots=True)
 class ImportedTable:
-    """The table in a CSV file or workbook that a user has sent. `columns` are the names in the first row,
+    """The table in a CSV file or workbook that a user has sent. `columns` are the names in its header,
     each once, trimmed. Rows without any content are left out."""
 
     columns: tuple[str, ...]
     rows: tuple[Row, ...]
     remark: str
-    """A warning if the encoding was guessed or cells are hidden, else empty."""
+    """A warning if the encoding was guessed, cells are hidden or the header has two rows, else empty."""
+    header_line: int = 1
 
 
 def read_rows(content: bytes) -> tuple[list[Row], str]:
@@ -107,18 +110,24 @@ def read(content: bytes) -> ImportedTable:
     if any(row.hidden for row in rows):
         remark = " ".join([_("The sheet has hidden rows or columns. I have read them too."), remark]).strip()
     # Some programs write a title and a date above the column names.
-    rows = rows[header_row([row.cells for row in rows]) :]
+    header = header_row([row.cells for row in rows])
+    upper = first_of_two(rows, header)
+    rows = _without_empty_columns(rows[header if upper is None else upper :])
     if len(rows) < 2:
         raise BadFiles(_("The file has no rows below the column names."))
-    rows = _without_empty_columns(rows)
-    columns = _columns(rows[0])
+    if upper is not None:
+        first, second, *below = rows
+        rows = [replace(second, cells=joined_names(first.cells, second.cells)), *below]
+        both = _("I read lines {first} and {second} as column names.", first=first.line, second=second.line)
+        remark = f"{both} {remark}".strip()
+    columns = _columns(rows[0], rows[1:3])
     problems: list[Problem] = []
     found = [_with_all_columns(row, len(columns), problems) for row in rows[1:]]
     if len(problems) > PROBLEMS_SHOWN and _is_prose(rows):
         raise BadFiles(_("This file is a text, not a table. Nothing was changed."))
     if problems:
         raise BadSheet(problems)
-    return ImportedTable(columns, tuple(found), remark)
+    return ImportedTable(columns, tuple(found), remark, rows[0].line)
 
 
 def _is_prose(rows: Sequence[Row]) -> bool:
@@ -272,7 +281,7 @@ def _describe_csv_error(error: csv.Error) -> AnyText:
     return _("There is a quotation mark in the middle of a cell.")
 
 
-def _columns(header: Row) -> tuple[str, ...]:
+def _columns(header: Row, below: Sequence[Row]) -> tuple[str, ...]:
     names = list(header.cells)
     while names and not names[-1]:
         names.pop()
@@ -291,6 +300,10 @@ def _columns(header: Row) -> tuple[str, ...]:
                 Problem(header.line, _("Two columns are named “{name}”.", name=phrases.shorten(name)))
             )
         seen.add(name.casefold())
+    without_numbers = [row.line for row in below if not any(map(_NUMBER.fullmatch, row.cells))]
+    if problems and without_numbers:
+        hint = _("If line {line} has column names too, put all names into one row.", line=without_numbers[0])
+        problems[0] = Problem(header.line, f"{problems[0].sentence} {hint}")
     if problems:
         raise BadSheet(problems)
     return tuple(names)

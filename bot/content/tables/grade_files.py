@@ -272,16 +272,20 @@ def read_wide_form(sheet: ImportedTable, reader: GradeReader, chosen: Mapping[st
                 second=phrases.shorten(sheet.columns[place]),
                 assignment=reader.assignments[id_].title,
             )
-            reader.wrong(1, "", problem)
+            reader.wrong(sheet.header_line, "", problem)
         elif id_ in reader.assignments:
             places[id_] = place
             for stated in dict.fromkeys(stated_maxima(sheet, place)):
                 reader.compare_maximum(id_, stated)
         else:
-            reader.wrong(1, "", _("there is no assignment {assignment}", assignment=phrases.shorten(id_)))
+            reader.wrong(
+                sheet.header_line,
+                "",
+                _("there is no assignment {assignment}", assignment=phrases.shorten(id_)),
+            )
     left_out = [sheet.columns[place] for place in columns.others]
     if places and not columns.student:
-        reader.wrong(1, "", _("no column has the students; add a column username"))
+        reader.wrong(sheet.header_line, "", _("no column has the students; add a column username"))
         return left_out
     students = _GradebookRows(
         {**columns.student, **find_columns(sheet.columns, {"role": ["role"]})}, everyone

@@ -136,3 +136,18 @@ def named_lines(quiz):
     listed = re.findall(r"[Ll]ines? (\d[\d, –]*)", " ".join([*quiz.left_out, *quiz.remarks]))
     ranges = re.findall(r"(\d+)(?:–(\d+))?", " ".join(listed))
     return {number for first, last in ranges for number in range(int(first), int(last or first) + 1)}
+
+
+BLACKBOARD = """\
+MC\tWhich bird hoots?\towl\tCorrect\tgull\tIncorrect\t\t
+MA\t"Which ones dive, or ""plunge""?"\tgrebe\tcorrect\t"lark"\tincorrect\ttern\tCORRECT
+TF\t"Heron" names a <b>bird</b>.\tTRUE
+ESS\tWhy do birds sing?\tTo keep rivals away.
+SR\tDescribe a nest.
+MAT\tMatch the calls.\towl\thoot\tduck\tquack
+FIB\tA young swan is a ___.\tcygnet\tswanling
+NUM\tHow many toes has a hen?\t8\t0.5
+OP\tI like birds.
+FIB_PLUS\tA [x] hoots.\tx\towl\towlet
+JUMBLED_SENTENCE\tA [x] quacks.\tduck\tx\t\towl
+"""
