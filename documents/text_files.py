@@ -47,6 +47,25 @@ def decode(content: bytes, code_pages: Sequence[str] = OF_TEXTS) -> Decoded:
     return Decoded(content.decode(guessed), guessed)
 
 
+def readings(content: bytes) -> list[Decoded]:
+    """The different texts that the file may have, for a person to choose from. Chardet's guess is first."""
+    if stated_encoding(content):
+        return []
+    found = chardet.detect_all(
+        content,
+        ignore_threshold=True,
+        max_bytes=len(content),
+        include_encodings=OF_TEXTS,
+        no_match_encoding=None,
+        compat_names=False,
+    )
+    texts: dict[str, Decoded] = {}
+    for code_page in filter(None, (each["encoding"] for each in found)):
+        text = content.decode(code_page, "replace")
+        texts.setdefault(text, Decoded(text, code_page))
+    return list(texts.values())
+
+
 def readable(content: bytes) -> str:
     """Like `decode`, but what cannot be read is replaced."""
     try:

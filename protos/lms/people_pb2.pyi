@@ -101,6 +101,7 @@ class User(_message.Message):
     UNSUBSCRIBED_FIELD_NUMBER: _builtins.int
     EMAIL_UNPROVED_FIELD_NUMBER: _builtins.int
     CREATED_AT_FIELD_NUMBER: _builtins.int
+    SELF_NAMED_FIELD_NUMBER: _builtins.int
     username: _builtins.str
     display_name: _builtins.str
     role: Global___Role.ValueType
@@ -133,6 +134,8 @@ class User(_message.Message):
     """Only in KIND_ACCOUNT: has turned off notifications by e-mail."""
     email_unproved: _builtins.bool
     """In KIND_ACCOUNT, and for administrators: the address is from a backup or may be somebody else's, so it gets no mail."""
+    self_named: _builtins.bool
+    """Only for administrators: has joined by the invitation, and has no student number or address from a roster yet."""
     @_builtins.property
     def former_usernames(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Earlier usernames, which nobody else can get."""
@@ -178,10 +181,11 @@ class User(_message.Message):
         unsubscribed: _builtins.bool = ...,
         email_unproved: _builtins.bool = ...,
         created_at: _timestamp_pb2.Timestamp | None = ...,
+        self_named: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["created_at", b"created_at", "due", b"due"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["administers", b"administers", "assistant", b"assistant", "connected", b"connected", "created_at", b"created_at", "disabled", b"disabled", "display_name", b"display_name", "distinct_name", b"distinct_name", "due", b"due", "email", b"email", "email_unproved", b"email_unproved", "former_usernames", b"former_usernames", "has_begun", b"has_begun", "has_more_time", b"has_more_time", "left", b"left", "permissions", b"permissions", "role", b"role", "sections", b"sections", "sourced_id", b"sourced_id", "unsubscribed", b"unsubscribed", "unused", b"unused", "username", b"username", "without_password", b"without_password"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["administers", b"administers", "assistant", b"assistant", "connected", b"connected", "created_at", b"created_at", "disabled", b"disabled", "display_name", b"display_name", "distinct_name", b"distinct_name", "due", b"due", "email", b"email", "email_unproved", b"email_unproved", "former_usernames", b"former_usernames", "has_begun", b"has_begun", "has_more_time", b"has_more_time", "left", b"left", "permissions", b"permissions", "role", b"role", "sections", b"sections", "self_named", b"self_named", "sourced_id", b"sourced_id", "unsubscribed", b"unsubscribed", "unused", b"unused", "username", b"username", "without_password", b"without_password"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -1,13 +1,14 @@
 """Text that a program has saved in the code page of its language."""
 
 import io
+import random
 import zipfile
 
 import pytest
 
 from bot.content.course_folder.contents import read_contents
 from bot.content.course_folder.folder import read_archive
-from bot.content.files.code_pages import encoding_remarks, guess_remark
+from bot.content.files.code_pages import encoding_remarks, guess_remark, spellings
 from bot.content.files.previews import Preview, by_path, own_work_in
 from bot.content.quiz_formats.quiz_files import read_quiz_file
 from bot.core.dates import Calendar
@@ -208,3 +209,25 @@ def test_a_remark_shows_each_guessed_letter_once() -> None:
 def test_the_start_of_a_text_keeps_its_encoding(encoding: str) -> None:
     for size in range(60, 70):
         assert readable_start(("Prénom;魚\n" * 20).encode(encoding), size).startswith("Prénom;魚\n")
+
+
+NAMES = {
+    "cp1252": ("José Hélène Jürgen Søren Inês João Ramón Tom", "Núñez García Müller Lefèvre Pérez López Lee"),
+    "cp1250": ("Łukasz Jiří Győző Željko Zoë Ana", "Wróbel Dvořák Szűcs Kovačić Müller Novak"),
+    "cp1251": ("Иван Ольга Їжак Tom", "Петров Смирнова Lee"),
+}
+
+
+@pytest.mark.parametrize("size", [3, 200])
+@pytest.mark.parametrize("code_page", NAMES)
+def test_only_the_right_reading_of_a_roster_is_offered_with_right_words(code_page: str, size: int) -> None:
+    for seed in range(5):
+        choose = random.Random(seed).choice
+        text = "".join(
+            f"u{at},{' '.join(choose(x.split()) for x in NAMES[code_page])}\n" for at in range(size)
+        )
+        content = text.encode(code_page)
+        offered = spellings(content)
+        right = [each for each, words in offered.items() if all(x in text for x in words.split(", "))]
+        assert [content.decode(each) for each in right] == [text]
+        assert spellings(text.encode()) == spellings(text.encode("utf-16")) == {}

@@ -129,3 +129,4 @@ class UserFields:
     unsubscribed: bool = False
     email_unproved: bool = False
     created_at: datetime | None = None
+    self_named: bool = False

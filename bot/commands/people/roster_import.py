@@ -1,8 +1,7 @@
 """/importusers: adds and renames users from a table, all of them or none."""
 
 import asyncio
-import json
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping, Sequence, Set
 from dataclasses import replace
 
 from bot.arguments.people import user_label
@@ -10,7 +9,17 @@ from bot.arguments.sections import listed
 from bot.chat import Chat
 from bot.client import ImportCounts, LmsClient, LmsError, Receipt, User
 from bot.commands.people import router
+from bot.commands.people.same_person import (
+    Decided,
+    Plan,
+    buttons_for_all,
+    decide,
+    decisions_in,
+    namesake_details,
+)
 from bot.commands.routing import menu_button
+from bot.content.files.code_pages import spellings
+from bot.content.tables import csv_files
 from bot.content.tables.columns import parse_columns, unknown_column
 from bot.content.tables.csv_files import BadSheet, row_problems
 from bot.content.tables.roster_files import (
@@ -27,10 +36,10 @@ from bot.content.tables.roster_identities import (
     find_renames,
     listed_twice,
     loses_zeros,
-    second_accounts,
     with_other_address_or_number,
 )
 from bot.content.tables.roster_names import CHOICES as NAME_CHOICES
+from bot.content.tables.roster_namesakes import find_namesakes, without_rows
 from bot.content.tables.roster_statuses import SEPARATOR, Status, word_of
 from bot.content.tables.student_rows import LOST_ZEROS
 from bot.core import phrases
@@ -38,7 +47,7 @@ from bot.core.bad_values import BadValue
 from bot.core.blocks import Listing, Row, facts
 from bot.core.declarations.arg_kinds import FilesArg
 from bot.core.declarations.args import Choice, Option, PartQuestion
-from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Prepared
+from bot.core.declarations.confirmation import AmendableConfirmation, Card
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.roles import ADMINISTRATORS
 from bot.core.i18n import N_, AnyText, _, ngettext, unless_zero
@@ -47,6 +56,7 @@ from bot.core.richtext import Content
 from bot.replies import card, saved_card
 from bot.replies.links import newcomer_buttons
 from bot.replies.people_lists import first_rows
+from documents.text_files import OF_TEXTS
 
 CHOICES_MAX = 5
 CHANGES_SHOWN = 20
@@ -62,9 +72,32 @@ _STATUS_LABELS = {
 }
 
 
-class ImportUsersArgs(Prepared):
+class ImportUsersArgs(Decided):
     file: tuple[FileRef, ...]
+    encoding: str | None
     columns: Mapping[str, str] | None
+
+
+async def _spelling_choices(chat: Chat, values: ImportUsersArgs) -> list[Choice]:
+    if values["encoding"] or not values["file"]:
+        return []
+    content = await _content(chat, values)
+    found = await asyncio.to_thread(spellings, content) if len(content) <= csv_files.FILE_BYTES_MAX else {}
+    return [Choice(code_page, words) for code_page, words in found.items()]
+
+
+async def _spelling_question(chat: Chat, values: ImportUsersArgs) -> PartQuestion | None:
+    """A guess of the encoding is often wrong for names from several languages."""
+    if not await _spelling_choices(chat, values):
+        return None
+    question = _("Which spelling is right? If none is, save the file as CSV UTF-8, and send it again.")
+    return PartQuestion(question, _parse_encoding)
+
+
+def _parse_encoding(word: str) -> str:
+    if word not in OF_TEXTS:
+        raise BadValue(_("Choose one of the spellings, or save the file as CSV UTF-8 and send it again."))
+    return word
 
 
 async def _next_column(chat: Chat, values: ImportUsersArgs) -> PartQuestion | None:
@@ -75,9 +108,9 @@ async def _next_column(chat: Chat, values: ImportUsersArgs) -> PartQuestion | No
 
     def keep(answer: str) -> str:
         typed = answer.strip().casefold()
-        name = next((name for name in unknown.candidates if name.casefold() == typed), None)
+        name = next((name for name in unknown.names if name.casefold() == typed), None)
         if name is None:
-            raise BadValue(unknown_column(answer, unknown.candidates))
+            raise BadValue(unknown_column(answer, unknown.names))
         return f"{chosen}{unknown.meaning}: {name}"
 
     return PartQuestion(unknown.question, keep)
@@ -122,15 +155,29 @@ async def _unknown_column(chat: Chat, values: ImportUsersArgs) -> UnknownColumn 
 
 
 async def preview_roster(chat: Chat, values: ImportUsersArgs) -> Card:
-    """The prepared input has the old and the new user names of those who are renamed."""
     roster = await _roster(chat, values)
     people = [each for row in roster.rows for each in (row.username, row.sourced_id) if each]
     users = await chat.lms.get_for(User, people, with_left=True)
     renames = find_renames(roster, users)
-    names = [(each.user.username, each.row.username) for each in renames]
+    known = {user.username for user in users if not user.self_named}
+    everybody = await chat.lms.get_all(User) if any(row.username not in known for row in roster.rows) else []
+    namesakes = await asyncio.to_thread(find_namesakes, roster, everybody, renames, decisions_in(values))
+    joined = [Rename(each.user, each.row) for each in namesakes.same if not each.has_same_username]
+    names = [(each.user.username, each.row.username) for each in (*renames, *joined)]
+    undecided = [(each.row.username, each.user.username) for each in namesakes.open]
+    plan = Plan(names, sorted(namesakes.waiting), undecided)
+    about_namesakes, for_all = namesake_details(namesakes), buttons_for_all(plan)
+    only_namesakes = Card(
+        card(_("Are these the same people?"), *about_namesakes, buttons=for_all), plan.as_text()
+    )
+    roster = without_rows(roster, namesakes.waiting)
+    if namesakes.waiting and not (roster.rows or roster.dropped):
+        return only_namesakes
     roster = await _with_stored_names(chat, await _with_roles(chat, roster, names), names)
     counts = (await _import(chat, chat.lms.previewing, roster, names)).item
     if not counts.added and not counts.changed:
+        if namesakes.waiting:
+            return only_namesakes
         nothing = ngettext(
             "Nothing to import: the user is up to date.",
             "Nothing to import: all {count} users are up to date.",
@@ -140,14 +187,13 @@ async def preview_roster(chat: Chat, values: ImportUsersArgs) -> Card:
             nothing = _("Nothing to import: no user in the file is enabled.")
         raise BadValue("\n".join([nothing, *_left_as_is(roster, users)]))
     first = [f"{user_label(row)}, {phrases.role_name(row.role)}" for row in roster.rows[:1]]
-    namesakes = second_accounts(roster, await chat.lms.get_all(User), renames) if counts.added else []
     details: list[Content] = [
         facts(
             (_("First in the file"), "".join(first)),
-            (_("New staff"), _new_staff(roster, users, renames)),
+            (_("New staff"), _new_staff(roster, users, [*renames, *joined])),
         ),
         *_renames_listed(renames, roster),
-        *_below(_("These may have an account already. If so, cancel and rename them first:"), namesakes),
+        *about_namesakes,
         *_below(
             _("These may be in the file twice, and would have two accounts:"), listed_twice(roster, users)
         ),
@@ -163,7 +209,9 @@ async def preview_roster(chat: Chat, values: ImportUsersArgs) -> Card:
         details.append(_("New users can sign in with {provider}.", provider=chat.ways.provider))
     elif counts.added:
         details.append(_("New users have no password: invite the class, or send sign-in links."))
-    return Card(card(_import_question(counts.added, counts.changed), *details), json.dumps(names))
+    return Card(
+        card(_import_question(counts.added, counts.changed), *details, buttons=for_all), plan.as_text()
+    )
 
 
 def _parse_columns(words: str) -> Mapping[str, str]:
@@ -185,6 +233,13 @@ def _parse_columns(words: str) -> Mapping[str, str]:
         files_max=1,
     ),
     Option(
+        "encoding",
+        N_("Which encoding, if the file is not UTF-8? For example cp1252"),
+        parse=_parse_encoding,
+        parts=_spelling_question,
+        choices=_spelling_choices,
+    ),
+    Option(
         "columns",
         N_("Which columns? For example username: Login, name: Person"),
         parse=_parse_columns,
@@ -192,23 +247,37 @@ def _parse_columns(words: str) -> Mapping[str, str]:
         choices=_column_choices,
         meaning=Meaning(Sort.COLUMNS),
     ),
-    confirm=Confirmation(preview_roster),
+    confirm=AmendableConfirmation(preview_roster, amend=decide, by_buttons=True),
     label=N_("Import a roster"),
     for_instructors=N_("Send them your list, or let students join by the link in /invite."),
 )
 async def import_roster(chat: Chat, values: ImportUsersArgs) -> Reply:
-    renames = json.loads(values.get(PREPARED) or "[]")
-    roster = await _with_roles(chat, await _roster(chat, values), renames)
-    roster = await _with_stored_names(chat, roster, renames)
+    plan = Plan.stored_in(values)
+    renames, waiting = plan.renames, {*plan.waiting}
+    whole = await _roster(chat, values)
+    roster, skipped = without_rows(whole, waiting), _skipped(whole, waiting)
+    again = [menu_button("importusers")] if waiting else []
+    if not (roster.rows or roster.dropped):
+        return card(_("Nothing was imported"), *skipped, buttons=again)
+    roster = await _with_stored_names(chat, await _with_roles(chat, roster, renames), renames)
     receipt = await _import(chat, chat.lms, roster, renames)
     dropped = receipt.item.dropped
     return saved_card(
         receipt,
         _imported(receipt.item.added, receipt.item.changed),
         *([_("Dropped, and disabled: {users}", users=listed(dropped))] if dropped else []),
+        *skipped,
         *_remarks(receipt.item, roster),
-        buttons=[*(_ways_in(chat, roster) if receipt.item.added else []), menu_button("users")],
+        buttons=[*(_ways_in(chat, roster) if receipt.item.added else []), *again, menu_button("users")],
     )
+
+
+def _skipped(roster: Roster, waiting: Set[str]) -> list[str]:
+    names = listed([row.display_name for row in roster.rows if row.username in waiting])
+    sentence = _(
+        "Skipped, because they may have an account: {names}. Send the file again to decide.", names=names
+    )
+    return [sentence] if waiting else []
 
 
 def _ways_in(chat: Chat, roster: Roster) -> list[Button]:
@@ -222,7 +291,8 @@ def _ways_in(chat: Chat, roster: Roster) -> list[Button]:
 async def _content(chat: Chat, values: ImportUsersArgs) -> bytes:
     """A school's export can contain passwords, so the bot does not keep it."""
     chat.host.expire_file(values["file"][0])
-    return await chat.fetch(values["file"][0])
+    content = await chat.fetch(values["file"][0])
+    return content.decode(values["encoding"], "replace").encode() if values["encoding"] else content
 
 
 async def _roster(chat: Chat, values: ImportUsersArgs) -> Roster:

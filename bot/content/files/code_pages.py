@@ -9,11 +9,12 @@ from bot.core.i18n import _
 from documents.archives import Archive, ArchiveError
 from documents.formats import Format, format_of, reader_of
 from documents.large_files import Content
-from documents.text_files import OF_TEXTS, Decoded, decode, without_control_characters
+from documents.text_files import OF_TEXTS, Decoded, decode, readings, without_control_characters
 
 FILES_NAMED = 5
 UNPACKED_BYTES_MAX = 64 * 1024 * 1024
 WORDS_SHOWN = 5
+SPELLINGS_MAX = 5
 CHARACTERS_SEARCHED = 100_000
 
 _NAMES = {"gb18030": "Windows-936", "big5hkscs": "Windows-950", "mac-roman": "Mac Roman"}
@@ -31,6 +32,23 @@ def guess_remark(decoded: Decoded) -> str:
         encoding=_name_of(decoded.guessed),
         words=", ".join(_telling_words(decoded.text)),
     )
+
+
+def spellings(content: bytes) -> dict[str, str]:
+    """By code page, the words that tell its reading from each of the others. Empty if there is no choice.
+    Call it in a thread."""
+    found = readings(content)[:SPELLINGS_MAX]
+    words = {
+        each.guessed: dict.fromkeys(_WORD.findall(without_control_characters(each.text))) for each in found
+    }
+    telling = {}
+    for code_page, own in words.items():
+        shown: list[str] = []
+        for other in words.values():
+            if all(word in other for word in shown):
+                shown += [word for word in own if word not in other][:1]
+        telling[code_page] = ", ".join(shown) or _name_of(code_page)
+    return telling if len(telling) > 1 else {}
 
 
 def remark_about(content: bytes) -> str:

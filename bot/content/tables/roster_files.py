@@ -118,6 +118,8 @@ class UnknownColumn:
     meaning: str
     candidates: Mapping[str, str]
     """The names of columns with the first cell of each, the most likely column first."""
+    names: Sequence[str]
+    """All columns of the file."""
 
     @property
     def question(self) -> str:
@@ -155,7 +157,9 @@ def find_unknown_column(content: bytes, chosen: Mapping[str, str]) -> UnknownCol
     missing = _missing(columns, name_columns(sheet, columns, chosen))
     if not missing:
         return None
-    free = [place for place in range(len(sheet.columns)) if place not in columns.values()]
+    # Some schools use the student number as the user name.
+    taken = {place for meaning, place in columns.items() if (missing, meaning) != ("username", "sourced_id")}
+    free = [place for place in range(len(sheet.columns)) if place not in taken]
     form = arguments.USERNAME if missing == "username" else _FULL_NAME
 
     def fitting(place: int) -> int:
@@ -170,8 +174,14 @@ def find_unknown_column(content: bytes, chosen: Mapping[str, str]) -> UnknownCol
                 cell=phrases.shorten(data),
             )
         )
-    likely = sorted(free, key=fitting, reverse=True)
-    return UnknownColumn(missing, {sheet.columns[place]: sheet.rows[0].cells[place] for place in likely})
+
+    def likelihood(place: int) -> tuple[int, int, bool]:
+        different = len({row.cells[place] for row in sheet.rows})
+        return min(fitting(place), different), fitting(place), place != columns.get("sourced_id")
+
+    likely = sorted(free, key=likelihood, reverse=True)
+    candidates = {sheet.columns[place]: sheet.rows[0].cells[place] for place in likely}
+    return UnknownColumn(missing, candidates, sheet.columns)
 
 
 def read_roster(content: bytes, chosen: Mapping[str, str] = MappingProxyType({})) -> Roster:

@@ -94,23 +94,6 @@ def changed_sections(roster: Roster, users: Sequence[User]) -> list[str]:
     ]
 
 
-def second_accounts(roster: Roster, everybody: Sequence[User], renames: Sequence[Rename]) -> list[str]:
-    """A /rename for each new user who has the name of somebody outside the roster without a student number,
-    as after an invitation. The nodes accept such a row, because two people can have one name."""
-    listed = {row.username for row in roster.rows}
-    existing = {user.username for user in everybody} | {each.row.username for each in renames}
-    unlisted = {
-        name_key(user.display_name): user.username
-        for user in everybody
-        if user.username not in listed and not user.sourced_id
-    }
-    return [
-        f"{row.display_name}: /rename {namesake} {row.username}"
-        for row in roster.rows
-        if row.username not in existing and (namesake := unlisted.get(name_key(row.display_name)))
-    ]
-
-
 def listed_twice(roster: Roster, users: Sequence[User]) -> list[str]:
     """A line for each row that may give the person of an earlier row a second account: it has the same
     address, the same number but for leading zeros, or the same name and no other number."""

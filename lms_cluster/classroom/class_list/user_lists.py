@@ -125,9 +125,11 @@ def find_users(search: Search) -> list[lms.Item]:
 
 def _items(rows: Sequence[User], past_term: int, search: Search) -> list[lms.Item]:
     items = user_items(rows, past_term)
-    doubtful = set(values(with_doubtful_address())) if search.principal.roles & ADMINISTRATOR else set()
+    administers = bool(search.principal.roles & ADMINISTRATOR)
+    doubtful = set(values(with_doubtful_address())) if administers else set()
     for row, item in zip(rows, items, strict=True):
         item.user.email_unproved = bool(row.email) and row.username in doubtful
+        item.user.self_named = administers and bool(row.self_named) and not (row.sourced_id or row.email)
         if search.filter.with_left:
             item.user.created_at.CopyFrom(timestamp(row.created_ms))
         item.user.unused = search.in_full and has_unused_account(item.id)

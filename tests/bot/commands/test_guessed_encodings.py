@@ -28,27 +28,29 @@ POLISH = "Czapla siwa łowi ryby w płytkiej wodzie"
         ("cp1252", ";", "José Muñoz"),
         ("cp1252", ";", "Niccolò Rossi"),
         ("cp1250", ";", "Łukasz Wróbel, Małgorzata Żak"),
+        ("cp1251", ";", "Иван Петров, Ольга Смирнова"),
         ("mac-roman", ",", "Hélène Lefèvre"),
         ("cp932", ",", "山田 太郎"),
         ("gbk", ",", "王伟, 李娜"),
     ],
 )
-async def test_a_roster_is_read_right_or_its_card_shows_the_guessed_letters(
+async def test_a_roster_is_read_in_the_spelling_that_the_user_chooses(
     chat: Chats, encoding: str, delimiter: str, names: str
 ) -> None:
     root, meant = await chat("root"), {f"s{at}": name for at, name in enumerate(names.split(", "))}
     text = "".join(f"{delimiter.join(row)}\r\n" for row in [("username", "name"), *meant.items()])
-    values = {"file": (root.attach("roster.csv", text.encode(encoding)),)}
+    values = {"file": (root.attach("roster.csv", text.encode(encoding)),), "encoding": None}
+    choices = await root.command("importusers").arg("encoding").choices(root, values)
+    assert bool(choices) != encoding.startswith("utf")
+    if choices:
+        (values["encoding"],) = (
+            x.value for x in choices if all(word in text for word in x.label.split(", "))
+        )
     card = await root.preview("importusers")(values)
     assert isinstance(card, Card)
     await root.run("importusers", **values, **{PREPARED: card.prepared})
-    saved = {each.username: each.display_name for each in await root.lms.get_for(User, [*meant])}
-    remark = card.reply.text.plain.partition(GUESS)[2].partition("\n")[0]
-    if encoding.startswith("utf"):
-        assert (saved, remark) == (meant, "")
-    else:
-        guessed = {letter for name in saved.values() for letter in name if not letter.isascii()}
-        assert guessed and guessed <= set(remark)
+    assert {each.username: each.display_name for each in await root.lms.get_for(User, [*meant])} == meant
+    assert GUESS not in card.reply.text.plain
 
 
 @pytest.mark.parametrize(

@@ -1,14 +1,19 @@
 """Which account a row of a roster belongs to."""
 
+import json
 from collections.abc import Awaitable, Callable
 from datetime import UTC, datetime
 
 import pytest
 
 from bot.client import LmsClient, LmsError, User, new_term
+from bot.commands.people.same_person import Plan, decide
 from bot.content.tables.csv_files import BadSheet
+from bot.content.tables.roster_files import Roster, read_roster
+from bot.content.tables.roster_namesakes import find_namesakes, without_rows
 from bot.core.bad_values import BadValue
 from bot.core.declarations.confirmation import PREPARED, Card
+from protos.limits import RENAMES_MAX
 from tests.bot.commands.chatting import Chat
 
 pytestmark = pytest.mark.slow
@@ -114,11 +119,12 @@ async def test_an_address_that_an_empty_cell_does_not_remove_is_named(root: Chat
         await import_(root, "noor,Noor Ali,4711,")
 
 
-async def test_the_card_warns_of_a_second_account_for_somebody_without_a_number(root: Chat) -> None:
+async def test_no_second_account_is_made_for_somebody_without_a_number(root: Chat) -> None:
     await import_(root, "jose.ruiz,Jose Ruiz")
     shown = await import_(root, "jruiz,Ruiz José,1", "nali,Noor Ali,2", "ada,Ada", "ada2,Ada,3")
-    assert "Ruiz José: /rename jose.ruiz jruiz" in shown
-    assert shown.count("/rename") == 1
+    assert "• Ruiz José (jruiz) · 1 · account: Jose Ruiz (jose.ruiz)" in shown
+    assert shown.count("account: ") == 2  # with the warning
+    assert await root.lms.get_for(User, ["jruiz"]) == []
 
 
 async def test_the_card_says_that_a_number_has_lost_its_leading_zeros(root: Chat) -> None:
@@ -146,3 +152,38 @@ async def test_nobody_is_renamed_only_for_a_middle_name_or_a_comma(root: Chat) -
         await root.card("importusers", file=(root.attach("a.csv", rows.encode()),))
     more = root.attach("b.csv", f"{rows}jg,José,,García López".encode())
     assert "2 users are unchanged" in (await root.run("importusers", file=(more,))).text.plain
+
+
+def roster_of(*rows: str) -> Roster:
+    return read_roster("\n".join(["Login,Name,Student ID,Status", *rows]).encode())
+
+
+def joined(username: str, name: str, role: str = "student") -> User:
+    return User(username=username, display_name=name, role=role, self_named=True)
+
+
+def test_a_name_that_fits_several_is_decided_one_by_one() -> None:
+    roster = roster_of("bl1,Ben Lee,1", "bl2,Ben Lee,2", "ada,Ada Orr,3", "tia,Tia Paz,4")
+    everybody = [joined("ben", "Ben Lee"), joined("orr", "Ada Orr"), joined("paz", "Tia Paz", "instructor")]
+    found = find_namesakes(roster, everybody, [], {})
+    assert (found.waiting, found.same) == ({"bl1", "bl2", "ada"}, [])
+    plan = Plan(undecided=[(each.row.username, each.user.username) for each in found.open])
+    assert json.loads(decide({PREPARED: plan.as_text()}, "all=same")) == {"ada": "orr"}
+    assert decide({PREPARED: plan.as_text()}, "ada/ben") is None
+    found = find_namesakes(roster, everybody, [], {"bl2": "ben"})
+    assert ([each.row.username for each in found.same], found.waiting) == (["bl2"], {"ada"})
+
+
+def test_a_user_name_made_from_a_typed_name_gets_no_number_unasked() -> None:
+    roster = roster_of("ben.lee,Ben Lee,4711,active", "ben.lee,Ben Lee,4711,dropped")
+    waiting = find_namesakes(roster, [joined("ben.lee", "Ben Lee")], [], {}).waiting
+    rest = without_rows(roster, waiting)
+    assert (waiting, rest.rows, rest.dropped) == ({"ben.lee"}, (), ())
+
+
+def test_renames_beyond_the_limit_wait_for_the_next_import() -> None:
+    numbers = range(RENAMES_MAX + 2)
+    roster = roster_of(*(f"new{at},Ben N{at},{at + 1}" for at in numbers))
+    everybody = [joined(f"old{at}", f"Ben N{at}") for at in numbers]
+    found = find_namesakes(roster, everybody, [], {f"new{at}": f"old{at}" for at in numbers})
+    assert (len(found.same), len(found.waiting), found.open) == (RENAMES_MAX, 2, [])
