@@ -12,6 +12,7 @@ from bot.chat import Chat
 from bot.client import (
     Announcement,
     Assignment,
+    Grade,
     LmsClient,
     LmsError,
     Material,
@@ -157,19 +158,26 @@ def with_ids(text: str, items: Sequence[Assignment | Material]) -> str:
     return re.sub(rf"(?:^|[;\n])[ \t]*+{QUOTED_NAME}|{QUOTED.pattern}", with_id, text)
 
 
-async def items_of(chat: Chat, letter: str) -> Sequence[Assignment | Material]:
+async def items_of(chat: Chat, letter: str) -> Sequence[Titled]:
     """The assignments or the materials. Empty if they cannot be read now; the command then reports why."""
     if not chat.signed_in:
         return ()
     try:
-        return (
-            await chat.lms.get_all(Assignment, without_counts=True)
-            if letter == "A"
-            else await chat.lms.get_all(Material)
-        )
+        return await (_assignments(chat) if letter == "A" else chat.lms.get_all(Material))
     except LmsError as error:
         log.info("a command is read without titles", code=error.code, reason=error.reason)
         return ()
+
+
+async def _assignments(chat: Chat) -> Sequence[Titled]:
+    """A student keeps the grades of unpublished and withdrawn work, so these titles count too."""
+    reading = chat.lms.get_all(Assignment, without_counts=True)
+    if chat.role is not Role.STUDENT:
+        return await reading
+    listed, grades = await asyncio.gather(reading, chat.lms.get_all(Grade))
+    graded = {each.assignment_id: _Named(each.assignment_id, each.assignment_title, True) for each in grades}
+    listed_ids = {each.id for each in listed}
+    return [*listed, *(each for each in graded.values() if each.id not in listed_ids)]
 
 
 class AnyItemArg(Arg):

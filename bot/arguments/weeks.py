@@ -10,13 +10,12 @@ from zoneinfo import ZoneInfo
 from bot.client import Assignment, Material
 from bot.client.weeks import week_id
 from bot.core.bad_values import BadValue
-from bot.core.date_reader import END_OF_DAY, read_date
+from bot.core.date_reader import END_OF_DAY, MORNING, read_date
 from bot.core.i18n import _
 from bot.core.phrases import shorten
 from protos.limits import WEEKS_MAX
 from protos.rules.dates import moved
 
-MORNING = time(8)
 WEEK = timedelta(weeks=1)
 NOW = "now"
 

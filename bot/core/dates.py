@@ -11,7 +11,7 @@ from babel.dates import get_day_names, get_month_names
 
 from bot.core.bad_values import BadValue
 from bot.core.blocks import When
-from bot.core.date_reader import BEGINNING_OF_DAY, END_OF_DAY, read_moment, zone_name
+from bot.core.date_reader import BEGINNING_OF_DAY, END_OF_DAY, MORNING, read_moment, zone_name
 from bot.core.i18n import _, current_language, knows_browser_zone, ngettext, time_zone
 
 _HALF_A_YEAR = timedelta(days=183)
@@ -52,14 +52,23 @@ class Calendar:
 
         Returns UTC. Raises BadValue for an invalid or past date.
         """
-        moment = self.parse_any(words)
-        if moment <= self.now():
-            raise BadValue(_("{when} is in the past.", when=self.absolute(moment)))
-        return moment
+        return self._future(self.parse_any(words))
 
     def parse_any(self, words: str) -> datetime:
         """Like `parse`, but accepts past dates."""
         return self._parse(words, END_OF_DAY, _("Use 30 nov 18:00, fri 18:00 or +7d."), back=False)
+
+    def parse_opening(self, words: str) -> datetime:
+        """Like `parse`, for the time at which something opens or is published: the default time is 8:00."""
+        return self._future(self.parse_any_opening(words))
+
+    def parse_any_opening(self, words: str) -> datetime:
+        """Like `parse_opening`, but accepts past dates."""
+        examples = _("Use 30 nov 18:00, fri 18:00 or +7d.")
+        moment = self._parse(words, MORNING, examples, back=False)
+        if moment - self.parse_any(words) > _HALF_A_YEAR:  # today's date, after the morning
+            return self._parse(words, MORNING, examples, back=True)
+        return moment
 
     def parse_since(self, words: str) -> datetime:
         """Reads the start of a period: fri is the last one, -7d is a week ago, and the default time is 0:00.
@@ -175,6 +184,11 @@ class Calendar:
                 return found[0]  # not a date after all
 
         return _WRITTEN.sub(local, words)
+
+    def _future(self, moment: datetime) -> datetime:
+        if moment <= self.now():
+            raise BadValue(_("{when} is in the past.", when=self.absolute(moment)))
+        return moment
 
     def _parse(self, words: str, default_time: time, examples: str, *, back: bool) -> datetime:
         return read_moment(words, self.now(), self.zone, default_time, examples, back=back)

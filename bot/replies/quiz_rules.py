@@ -5,6 +5,11 @@ from bot.client import Assignment, LmsError, Quiz, Tutoring
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.i18n import _
+from bot.core.messages import Button
+from bot.replies import button
+
+WRITERS = "writers"
+"""The step of /quiz that lists who is writing."""
 
 
 def why_off(tutoring: Tutoring) -> str:
@@ -34,3 +39,14 @@ async def own_quiz(chat: Chat, quiz_id: str) -> Quiz:
             )
             raise BadValue(why) from error
         raise
+
+
+def lost_time_buttons(quiz_id: str) -> tuple[Button, ...]:
+    return (
+        button(_("Give the time back"), "addtime", quiz_id, "lost=yes").primary,
+        button(_("Do not give it back"), "addtime", quiz_id, "lost=no"),
+    )
+
+
+def writers_button(quiz_id: str) -> Button:
+    return button(_("Who is writing"), "quiz", quiz_id, f"step={WRITERS}")

@@ -8,8 +8,9 @@ from typing import Any
 
 from bot import arguments
 from bot.arguments import assignment_rules, late_penalties
-from bot.arguments.weeks import MORNING, NOW, Weeks
+from bot.arguments.weeks import NOW, Weeks
 from bot.core import phrases
+from bot.core.date_reader import MORNING
 from bot.core.dates import Calendar
 from bot.core.declarations.inputs import Input, Kind, Parser
 from bot.core.declarations.meanings import Meaning, Sort, Unit
@@ -17,6 +18,8 @@ from bot.core.i18n import N_, LazyText, _, ngettext
 
 EXCERPT_CHARACTERS_MAX = 80
 CONTROL_CHARACTER = re.compile(r"[\x00-\x1f\x7f\u2028\u2029]")
+OPENING_TIME = f"{MORNING:%H:%M}"
+"""What a form or a sentence adds to the day of an opening."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,19 +57,17 @@ class DateKind:
 
     from_file: Callable[[str, FileDates], datetime | None]
     is_opening: bool = False
-    """Something becomes visible at this time, so all past times mean the same."""
-    time: str = ""
-    """A form fills in this time when the user picks a day."""
+    """Something becomes visible at this time. A day means its morning, and all past times mean the same."""
     counts_from: str = ""
     """The setting from which a period in a sentence counts, while this one has no value."""
 
     def in_chat(self, calendar: Calendar, *, allows_past: bool) -> ValueKind[datetime]:
-        return ValueKind(
-            calendar.parse_any if allows_past else calendar.parse,
-            Input(Kind.DATE, time=self.time, meaning=Meaning(Sort.DATE, counts_from=self.counts_from)),
-            calendar.canonical,
-            calendar.absolute if self.is_opening else calendar.deadline,
-        )
+        field = Input(Kind.DATE, meaning=Meaning(Sort.DATE, counts_from=self.counts_from))
+        if self.is_opening:
+            parse = calendar.parse_any_opening if allows_past else calendar.parse_opening
+            return ValueKind(parse, replace(field, time=OPENING_TIME), calendar.canonical, calendar.absolute)
+        parse = calendar.parse_any if allows_past else calendar.parse
+        return ValueKind(parse, field, calendar.canonical, calendar.deadline)
 
     def to_file(self, moment: datetime | None, weeks: Weeks) -> str | None:
         if moment is None:
@@ -145,7 +146,7 @@ SWITCH: ValueKind[bool] = ValueKind(
 YES_OR_NO = replace(SWITCH, input=Input(Kind.CHOICE, (("yes", N_("yes")), ("no", N_("no")))))
 """For a setting whose default is yes, or depends on something else."""
 PERCENT = ValueKind(assignment_rules.percent, Input(Kind.LINE), lambda percent: f"{percent}%")
-OPENING = DateKind(_opening, is_opening=True, time=f"{MORNING:%H:%M}")
+OPENING = DateKind(_opening, is_opening=True)
 DEADLINE = DateKind(_deadline, counts_from="opens")
 LATER_DEADLINE = DateKind(_later_deadline, counts_from="due")
 """In course.toml, "+2d" counts from the due date."""

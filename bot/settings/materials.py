@@ -70,7 +70,7 @@ MATERIAL_SETTINGS = SettingTable(
     Setting(
         "at",
         "at",
-        replace(kinds.OPENING, time=""),
+        kinds.OPENING,
         N_("Publish later"),
         N_("When is it published? Until then, only staff see it."),
         example="week 2 mon 9:00",

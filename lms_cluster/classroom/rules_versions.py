@@ -251,3 +251,7 @@ RETRACTIONS_VERSION: Final = 16
 a scheduled week waits for that week."""
 EXTENSION_OUTCOME_VERSION: Final = 16
 """An extension says who keeps a later date, and its response names the teammates who get it."""
+REOPENED_THREADS_VERSION: Final = 16
+"""A class thread waits for staff again when its asker writes after their answer."""
+POSSIBLE_SCHEDULES_VERSION: Final = 16
+"""No command lets an assignment be due before the time for which it, or its week, is scheduled."""

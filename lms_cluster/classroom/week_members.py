@@ -115,6 +115,10 @@ def unpublished_assignments(week: int) -> ModelSelect[Assignment]:
     return rows.where(Assignment.awaited_week_id == ids.WEEK.id(week)).order_by(Assignment.number)
 
 
+def has_unpublished_items(week: int) -> bool:
+    return bool(unpublished_materials(week).exists() or unpublished_assignments(week).exists())
+
+
 def carry_weeks_into_new_term(copies: Mapping[str, str], ended_term: int) -> None:
     """Unpublished materials and assignments stay unpublished,
     without the time that was meant for the last class. `copies` has

@@ -66,6 +66,11 @@ ERRORS = {
         Code.FAILED_PRECONDITION,
         "{assignment} would be due before students get it. Change its due date first.",
     ),
+    "DUE_BEFORE_SCHEDULE": (
+        Code.FAILED_PRECONDITION,
+        "The assignment would be due before students get it on {opens}. Choose a later due date, or publish "
+        "it earlier.",
+    ),
     "NOT_SCHEDULED": (Code.FAILED_PRECONDITION, "{item} was already published or cancelled."),
     "TOO_MANY_SCHEDULED": (
         Code.FAILED_PRECONDITION,

@@ -28,7 +28,7 @@ from protos.lms import materials_pb2 as protos_dot_lms_dot_materials__pb2
 from protos.lms import options_pb2 as protos_dot_lms_dot_options__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x1bprotos/lms/publishing.proto\x12\x06lms.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x17protos/lms/course.proto\x1a\x1aprotos/lms/materials.proto\x1a\x18protos/lms/options.proto\"\xe2\x03\n\tScheduled\x12&\n\x02\x61t\x18\x01 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\x0e\n\x06\x61uthor\x18\x02 \x01(\t\x12\'\n\x08material\x18\x03 \x01(\x0b\x32\x13.lms.v1.NewMaterialH\x00\x12/\n\x0c\x61nnouncement\x18\x04 \x01(\x0b\x32\x17.lms.v1.NewAnnouncementH\x00\x12\x12\n\x07item_id\x18\xec\' \x01(\tH\x00\x12\x0e\n\x05title\x18\xed\' \x01(\t\x12\x13\n\x0bmaterial_id\x18\x05 \x01(\t\x12\x10\n\x07stopped\x18\xd8\x03 \x01(\x08\x12\x13\n\nawaited_id\x18\xf8\n \x01(\t\x12\x17\n\x0eneeds_approval\x18\xac\x1b \x01(\x08\x12\x15\n\x0c\x61greed_dates\x18\xf9\n \x03(\x06\x12\x32\n\rdelayed_until\x18\xd9\x03 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\r\n\x04text\x18\xcc\x03 \x01(\t\x12\"\n\x08headings\x18\xe6\x03 \x03(\x0b\x32\x0f.lms.v1.Heading\x12+\n\tplacement\x18\xe5\x03 \x01(\x0b\x32\x11.lms.v1.PlacementB\x04\x88\xb5\x18\x00\x12\x14\n\x0b\x61waits_week\x18\x94\x0f \x01(\x08\x42\t\n\x07\x63ontent\"\xc6\x01\n\x14NewScheduledMaterial\x12&\n\x02\x61t\x18\x01 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12+\n\x08material\x18\x02 \x01(\x0b\x32\x13.lms.v1.NewMaterialB\x04\xd0\xb5\x18\x01\x12\x14\n\x0cscheduled_id\x18\x03 \x01(\t\x12\x13\n\x0bmaterial_id\x18\x04 \x01(\t\x12\x18\n\x0f\x61waited_week_id\x18\x94\x0f \x01(\t\x12\x14\n\x0bunpublished\x18\xb4) \x01(\x08\"\x93\x01\n\x18NewScheduledAnnouncement\x12,\n\x02\x61t\x18\x01 \x01(\x0b\x32\x1a.google.protobuf.TimestampB\x04\xd0\xb5\x18\x01\x12\x33\n\x0c\x61nnouncement\x18\x02 \x01(\x0b\x32\x17.lms.v1.NewAnnouncementB\x04\xd0\xb5\x18\x01\x12\x14\n\x0cscheduled_id\x18\x03 \x01(\t\"W\n\x11NewScheduleChange\x12\x1a\n\x0cscheduled_id\x18\x01 \x01(\tB\x04\xd0\xb5\x18\x01\x12&\n\x02\x61t\x18\x02 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\"\x9d\x01\n\x04Week\x12\x0e\n\x06number\x18\x01 \x01(\r\x12\r\n\x05title\x18\x02 \x01(\t\x12\x10\n\x08position\x18\x03 \x01(\r\x12.\n\npublish_at\x18\x04 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\x0f\n\x07stopped\x18\x05 \x01(\x08\x12#\n\tpublished\x18\x06 \x03(\x0b\x32\x10.lms.v1.WeekItem\"\\\n\x08WeekItem\x12\x0f\n\x07item_id\x18\x01 \x01(\t\x12\r\n\x05title\x18\x02 \x01(\t\x12\x30\n\x0cpublished_at\x18\x03 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\"\xbb\x01\n\rNewWeekChange\x12\x15\n\x07week_id\x18\x01 \x01(\tB\x04\xd0\xb5\x18\x01\x12,\n\x05title\x18\x02 \x01(\tB\x18\x92\xb5\x18\x14TITLE_CHARACTERS_MAXH\x00\x88\x01\x01\x12$\n\x08item_ids\x18\x03 \x03(\tB\x12\x9a\xb5\x18\x0eWEEK_ITEMS_MAX\x12%\n\x08kept_ids\x18\xa6\x1d \x03(\tB\x12\x9a\xb5\x18\x0eWEEK_ITEMS_MAX\x12\x0e\n\x06\x64\x65lete\x18\x04 \x01(\x08\x42\x08\n\x06_title\";\n\x0cNewWeekOrder\x12+\n\x08week_ids\x18\x01 \x03(\tB\x19\x9a\xb5\x18\x11ORDERED_WEEKS_MAX\xd0\xb5\x18\x01\"\xdf\x01\n\x12NewWeekPublication\x12\x15\n\x07week_id\x18\x01 \x01(\tB\x04\xd0\xb5\x18\x01\x12\x0b\n\x03now\x18\x02 \x01(\x08\x12&\n\x02\x61t\x18\x03 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12(\n\x0csolution_ids\x18\x04 \x03(\tB\x12\x9a\xb5\x18\x0eWEEK_ITEMS_MAX\x12&\n\nsolved_ids\x18\x05 \x03(\tB\x12\x9a\xb5\x18\x0eWEEK_ITEMS_MAX\x12+\n\x0eunapproved_ids\x18\xac\x1b \x03(\tB\x12\x9a\xb5\x18\x0eWEEK_ITEMS_MAX\"\x88\x01\n\x0bPublication\x12\x15\n\x07item_id\x18\x01 \x01(\tB\x04\xd0\xb5\x18\x01\x12\'\n\x05state\x18\x02 \x01(\x0e\x32\x18.lms.v1.PublicationState\x12&\n\x02\x61t\x18\x03 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\x11\n\x08restores\x18\xb4) \x01(\x08\"\xd7\x01\n\x0eNewPublication\x12\x36\n\x05items\x18\x01 \x03(\x0b\x32\x13.lms.v1.PublicationB\x12\x9a\xb5\x18\x0eWEEK_ITEMS_MAX\x12\x0e\n\x06silent\x18\x02 \x01(\x08\x12(\n\x0csolution_ids\x18\x03 \x03(\tB\x12\x9a\xb5\x18\x0eWEEK_ITEMS_MAX\x12&\n\nsolved_ids\x18\x04 \x03(\tB\x12\x9a\xb5\x18\x0eWEEK_ITEMS_MAX\x12+\n\x0eunapproved_ids\x18\xac\x1b \x03(\tB\x12\x9a\xb5\x18\x0eWEEK_ITEMS_MAX\"\x86\x01\n\x11PublicationChange\x12\x0f\n\x07item_id\x18\x01 \x01(\t\x12\r\n\x05title\x18\x02 \x01(\t\x12(\n\x06\x62\x65\x66ore\x18\x03 \x01(\x0e\x32\x18.lms.v1.PublicationState\x12\'\n\x05\x61\x66ter\x18\x04 \x01(\x0e\x32\x18.lms.v1.PublicationState\"w\n\x11PublicationResult\x12*\n\x07\x63hanges\x18\x01 \x03(\x0b\x32\x19.lms.v1.PublicationChange\x12\x0e\n\x06opened\x18\x02 \x01(\r\x12\x14\n\x0copened_known\x18\x03 \x01(\x08\x12\x10\n\x08notified\x18\x04 \x01(\x08*\xbb\x01\n\x10PublicationState\x12!\n\x1dPUBLICATION_STATE_UNSPECIFIED\x10\x00\x12\x1f\n\x1bPUBLICATION_STATE_PUBLISHED\x10\x01\x12\x1f\n\x1bPUBLICATION_STATE_SCHEDULED\x10\x02\x12!\n\x1dPUBLICATION_STATE_UNPUBLISHED\x10\x03\x12\x1f\n\x1bPUBLICATION_STATE_WITHDRAWN\x10\x04\x62\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x1bprotos/lms/publishing.proto\x12\x06lms.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x17protos/lms/course.proto\x1a\x1aprotos/lms/materials.proto\x1a\x18protos/lms/options.proto\"\xfa\x03\n\tScheduled\x12&\n\x02\x61t\x18\x01 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\x0e\n\x06\x61uthor\x18\x02 \x01(\t\x12\'\n\x08material\x18\x03 \x01(\x0b\x32\x13.lms.v1.NewMaterialH\x00\x12/\n\x0c\x61nnouncement\x18\x04 \x01(\x0b\x32\x17.lms.v1.NewAnnouncementH\x00\x12\x12\n\x07item_id\x18\xec\' \x01(\tH\x00\x12\x0e\n\x05title\x18\xed\' \x01(\t\x12\x13\n\x0bmaterial_id\x18\x05 \x01(\t\x12\x10\n\x07stopped\x18\xd8\x03 \x01(\x08\x12\x13\n\nawaited_id\x18\xf8\n \x01(\t\x12\x17\n\x0eneeds_approval\x18\xac\x1b \x01(\x08\x12\x16\n\ris_due_before\x18\x98* \x01(\x08\x12\x15\n\x0c\x61greed_dates\x18\xf9\n \x03(\x06\x12\x32\n\rdelayed_until\x18\xd9\x03 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\r\n\x04text\x18\xcc\x03 \x01(\t\x12\"\n\x08headings\x18\xe6\x03 \x03(\x0b\x32\x0f.lms.v1.Heading\x12+\n\tplacement\x18\xe5\x03 \x01(\x0b\x32\x11.lms.v1.PlacementB\x04\x88\xb5\x18\x00\x12\x14\n\x0b\x61waits_week\x18\x94\x0f \x01(\x08\x42\t\n\x07\x63ontent\"\xc6\x01\n\x14NewScheduledMaterial\x12&\n\x02\x61t\x18\x01 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12+\n\x08material\x18\x02 \x01(\x0b\x32\x13.lms.v1.NewMaterialB\x04\xd0\xb5\x18\x01\x12\x14\n\x0cscheduled_id\x18\x03 \x01(\t\x12\x13\n\x0bmaterial_id\x18\x04 \x01(\t\x12\x18\n\x0f\x61waited_week_id\x18\x94\x0f \x01(\t\x12\x14\n\x0bunpublished\x18\xb4) \x01(\x08\"\x93\x01\n\x18NewScheduledAnnouncement\x12,\n\x02\x61t\x18\x01 \x01(\x0b\x32\x1a.google.protobuf.TimestampB\x04\xd0\xb5\x18\x01\x12\x33\n\x0c\x61nnouncement\x18\x02 \x01(\x0b\x32\x17.lms.v1.NewAnnouncementB\x04\xd0\xb5\x18\x01\x12\x14\n\x0cscheduled_id\x18\x03 \x01(\t\"W\n\x11NewScheduleChange\x12\x1a\n\x0cscheduled_id\x18\x01 \x01(\tB\x04\xd0\xb5\x18\x01\x12&\n\x02\x61t\x18\x02 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\"\x9d\x01\n\x04Week\x12\x0e\n\x06number\x18\x01 \x01(\r\x12\r\n\x05title\x18\x02 \x01(\t\x12\x10\n\x08position\x18\x03 \x01(\r\x12.\n\npublish_at\x18\x04 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\x0f\n\x07stopped\x18\x05 \x01(\x08\x12#\n\tpublished\x18\x06 \x03(\x0b\x32\x10.lms.v1.WeekItem\"\\\n\x08WeekItem\x12\x0f\n\x07item_id\x18\x01 \x01(\t\x12\r\n\x05title\x18\x02 \x01(\t\x12\x30\n\x0cpublished_at\x18\x03 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\"\xbb\x01\n\rNewWeekChange\x12\x15\n\x07week_id\x18\x01 \x01(\tB\x04\xd0\xb5\x18\x01\x12,\n\x05title\x18\x02 \x01(\tB\x18\x92\xb5\x18\x14TITLE_CHARACTERS_MAXH\x00\x88\x01\x01\x12$\n\x08item_ids\x18\x03 \x03(\tB\x12\x9a\xb5\x18\x0eWEEK_ITEMS_MAX\x12%\n\x08kept_ids\x18\xa6\x1d \x03(\tB\x12\x9a\xb5\x18\x0eWEEK_ITEMS_MAX\x12\x0e\n\x06\x64\x65lete\x18\x04 \x01(\x08\x42\x08\n\x06_title\";\n\x0cNewWeekOrder\x12+\n\x08week_ids\x18\x01 \x03(\tB\x19\x9a\xb5\x18\x11ORDERED_WEEKS_MAX\xd0\xb5\x18\x01\"\xdf\x01\n\x12NewWeekPublication\x12\x15\n\x07week_id\x18\x01 \x01(\tB\x04\xd0\xb5\x18\x01\x12\x0b\n\x03now\x18\x02 \x01(\x08\x12&\n\x02\x61t\x18\x03 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12(\n\x0csolution_ids\x18\x04 \x03(\tB\x12\x9a\xb5\x18\x0eWEEK_ITEMS_MAX\x12&\n\nsolved_ids\x18\x05 \x03(\tB\x12\x9a\xb5\x18\x0eWEEK_ITEMS_MAX\x12+\n\x0eunapproved_ids\x18\xac\x1b \x03(\tB\x12\x9a\xb5\x18\x0eWEEK_ITEMS_MAX\"\x88\x01\n\x0bPublication\x12\x15\n\x07item_id\x18\x01 \x01(\tB\x04\xd0\xb5\x18\x01\x12\'\n\x05state\x18\x02 \x01(\x0e\x32\x18.lms.v1.PublicationState\x12&\n\x02\x61t\x18\x03 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\x11\n\x08restores\x18\xb4) \x01(\x08\"\xd7\x01\n\x0eNewPublication\x12\x36\n\x05items\x18\x01 \x03(\x0b\x32\x13.lms.v1.PublicationB\x12\x9a\xb5\x18\x0eWEEK_ITEMS_MAX\x12\x0e\n\x06silent\x18\x02 \x01(\x08\x12(\n\x0csolution_ids\x18\x03 \x03(\tB\x12\x9a\xb5\x18\x0eWEEK_ITEMS_MAX\x12&\n\nsolved_ids\x18\x04 \x03(\tB\x12\x9a\xb5\x18\x0eWEEK_ITEMS_MAX\x12+\n\x0eunapproved_ids\x18\xac\x1b \x03(\tB\x12\x9a\xb5\x18\x0eWEEK_ITEMS_MAX\"\x86\x01\n\x11PublicationChange\x12\x0f\n\x07item_id\x18\x01 \x01(\t\x12\r\n\x05title\x18\x02 \x01(\t\x12(\n\x06\x62\x65\x66ore\x18\x03 \x01(\x0e\x32\x18.lms.v1.PublicationState\x12\'\n\x05\x61\x66ter\x18\x04 \x01(\x0e\x32\x18.lms.v1.PublicationState\"w\n\x11PublicationResult\x12*\n\x07\x63hanges\x18\x01 \x03(\x0b\x32\x19.lms.v1.PublicationChange\x12\x0e\n\x06opened\x18\x02 \x01(\r\x12\x14\n\x0copened_known\x18\x03 \x01(\x08\x12\x10\n\x08notified\x18\x04 \x01(\x08*\xbb\x01\n\x10PublicationState\x12!\n\x1dPUBLICATION_STATE_UNSPECIFIED\x10\x00\x12\x1f\n\x1bPUBLICATION_STATE_PUBLISHED\x10\x01\x12\x1f\n\x1bPUBLICATION_STATE_SCHEDULED\x10\x02\x12!\n\x1dPUBLICATION_STATE_UNPUBLISHED\x10\x03\x12\x1f\n\x1bPUBLICATION_STATE_WITHDRAWN\x10\x04\x62\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -73,32 +73,32 @@ if not _descriptor._USE_C_DESCRIPTORS:
   _globals['_NEWPUBLICATION'].fields_by_name['solved_ids']._serialized_options = b'\232\265\030\016WEEK_ITEMS_MAX'
   _globals['_NEWPUBLICATION'].fields_by_name['unapproved_ids']._loaded_options = None
   _globals['_NEWPUBLICATION'].fields_by_name['unapproved_ids']._serialized_options = b'\232\265\030\016WEEK_ITEMS_MAX'
-  _globals['_PUBLICATIONSTATE']._serialized_start=2423
-  _globals['_PUBLICATIONSTATE']._serialized_end=2610
+  _globals['_PUBLICATIONSTATE']._serialized_start=2447
+  _globals['_PUBLICATIONSTATE']._serialized_end=2634
   _globals['_SCHEDULED']._serialized_start=152
-  _globals['_SCHEDULED']._serialized_end=634
-  _globals['_NEWSCHEDULEDMATERIAL']._serialized_start=637
-  _globals['_NEWSCHEDULEDMATERIAL']._serialized_end=835
-  _globals['_NEWSCHEDULEDANNOUNCEMENT']._serialized_start=838
-  _globals['_NEWSCHEDULEDANNOUNCEMENT']._serialized_end=985
-  _globals['_NEWSCHEDULECHANGE']._serialized_start=987
-  _globals['_NEWSCHEDULECHANGE']._serialized_end=1074
-  _globals['_WEEK']._serialized_start=1077
-  _globals['_WEEK']._serialized_end=1234
-  _globals['_WEEKITEM']._serialized_start=1236
-  _globals['_WEEKITEM']._serialized_end=1328
-  _globals['_NEWWEEKCHANGE']._serialized_start=1331
-  _globals['_NEWWEEKCHANGE']._serialized_end=1518
-  _globals['_NEWWEEKORDER']._serialized_start=1520
-  _globals['_NEWWEEKORDER']._serialized_end=1579
-  _globals['_NEWWEEKPUBLICATION']._serialized_start=1582
-  _globals['_NEWWEEKPUBLICATION']._serialized_end=1805
-  _globals['_PUBLICATION']._serialized_start=1808
-  _globals['_PUBLICATION']._serialized_end=1944
-  _globals['_NEWPUBLICATION']._serialized_start=1947
-  _globals['_NEWPUBLICATION']._serialized_end=2162
-  _globals['_PUBLICATIONCHANGE']._serialized_start=2165
-  _globals['_PUBLICATIONCHANGE']._serialized_end=2299
-  _globals['_PUBLICATIONRESULT']._serialized_start=2301
-  _globals['_PUBLICATIONRESULT']._serialized_end=2420
+  _globals['_SCHEDULED']._serialized_end=658
+  _globals['_NEWSCHEDULEDMATERIAL']._serialized_start=661
+  _globals['_NEWSCHEDULEDMATERIAL']._serialized_end=859
+  _globals['_NEWSCHEDULEDANNOUNCEMENT']._serialized_start=862
+  _globals['_NEWSCHEDULEDANNOUNCEMENT']._serialized_end=1009
+  _globals['_NEWSCHEDULECHANGE']._serialized_start=1011
+  _globals['_NEWSCHEDULECHANGE']._serialized_end=1098
+  _globals['_WEEK']._serialized_start=1101
+  _globals['_WEEK']._serialized_end=1258
+  _globals['_WEEKITEM']._serialized_start=1260
+  _globals['_WEEKITEM']._serialized_end=1352
+  _globals['_NEWWEEKCHANGE']._serialized_start=1355
+  _globals['_NEWWEEKCHANGE']._serialized_end=1542
+  _globals['_NEWWEEKORDER']._serialized_start=1544
+  _globals['_NEWWEEKORDER']._serialized_end=1603
+  _globals['_NEWWEEKPUBLICATION']._serialized_start=1606
+  _globals['_NEWWEEKPUBLICATION']._serialized_end=1829
+  _globals['_PUBLICATION']._serialized_start=1832
+  _globals['_PUBLICATION']._serialized_end=1968
+  _globals['_NEWPUBLICATION']._serialized_start=1971
+  _globals['_NEWPUBLICATION']._serialized_end=2186
+  _globals['_PUBLICATIONCHANGE']._serialized_start=2189
+  _globals['_PUBLICATIONCHANGE']._serialized_end=2323
+  _globals['_PUBLICATIONRESULT']._serialized_start=2325
+  _globals['_PUBLICATIONRESULT']._serialized_end=2444
 # @@protoc_insertion_point(module_scope)

@@ -65,6 +65,7 @@ class Scheduled(_message.Message):
     STOPPED_FIELD_NUMBER: _builtins.int
     AWAITED_ID_FIELD_NUMBER: _builtins.int
     NEEDS_APPROVAL_FIELD_NUMBER: _builtins.int
+    IS_DUE_BEFORE_FIELD_NUMBER: _builtins.int
     AGREED_DATES_FIELD_NUMBER: _builtins.int
     DELAYED_UNTIL_FIELD_NUMBER: _builtins.int
     TEXT_FIELD_NUMBER: _builtins.int
@@ -79,7 +80,7 @@ class Scheduled(_message.Message):
     material_id: _builtins.str
     """The published material that returns with this content, if any."""
     stopped: _builtins.bool
-    """Its author may not publish it now, or lacked the right at its time; or it has `awaited_id` or `needs_approval`.
+    """Its author may not publish it now, or lacked the right at its time; or it has `awaited_id`, `needs_approval` or `is_due_before`.
     It waits until somebody who may publish it gives it a new time.
     """
     awaited_id: _builtins.str
@@ -88,6 +89,8 @@ class Scheduled(_message.Message):
     """
     needs_approval: _builtins.bool
     """It is stopped, because a file has a Finding and no yes."""
+    is_due_before: _builtins.bool
+    """It is stopped, because it is an assignment that would be due before students get it."""
     text: _builtins.str
     """The text of a material, if one item is requested by its id."""
     awaits_week: _builtins.bool
@@ -127,6 +130,7 @@ class Scheduled(_message.Message):
         stopped: _builtins.bool = ...,
         awaited_id: _builtins.str = ...,
         needs_approval: _builtins.bool = ...,
+        is_due_before: _builtins.bool = ...,
         agreed_dates: _abc.Iterable[_builtins.int] | None = ...,
         delayed_until: _timestamp_pb2.Timestamp | None = ...,
         text: _builtins.str = ...,
@@ -136,7 +140,7 @@ class Scheduled(_message.Message):
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "at", b"at", "content", b"content", "delayed_until", b"delayed_until", "item_id", b"item_id", "material", b"material", "placement", b"placement"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["agreed_dates", b"agreed_dates", "announcement", b"announcement", "at", b"at", "author", b"author", "awaited_id", b"awaited_id", "awaits_week", b"awaits_week", "content", b"content", "delayed_until", b"delayed_until", "headings", b"headings", "item_id", b"item_id", "material", b"material", "material_id", b"material_id", "needs_approval", b"needs_approval", "placement", b"placement", "stopped", b"stopped", "text", b"text", "title", b"title"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["agreed_dates", b"agreed_dates", "announcement", b"announcement", "at", b"at", "author", b"author", "awaited_id", b"awaited_id", "awaits_week", b"awaits_week", "content", b"content", "delayed_until", b"delayed_until", "headings", b"headings", "is_due_before", b"is_due_before", "item_id", b"item_id", "material", b"material", "material_id", b"material_id", "needs_approval", b"needs_approval", "placement", b"placement", "stopped", b"stopped", "text", b"text", "title", b"title"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType_content: _TypeAlias = _typing.Literal["material", "announcement", "item_id"]  # noqa: Y015
     _WhichOneofArgType_content: _TypeAlias = _typing.Literal["content", b"content"]  # noqa: Y015
@@ -261,7 +265,9 @@ class Week(_message.Message):
     position: _builtins.int
     """Weeks are sorted by this, then by number. It begins as the number."""
     stopped: _builtins.bool
-    """For staff: it was not published at its time, because a due date had passed or its publisher had lost the right."""
+    """For staff: it was not published at its time, because a due date had passed or its publisher had lost the right.
+    With `publish_at`, that is going to happen.
+    """
     @_builtins.property
     def publish_at(self) -> _timestamp_pb2.Timestamp:
         """For staff: when its unpublished items are published. Absent: not yet."""

@@ -36,15 +36,6 @@ CASES = {
         ["/newassignment Final 10 +9d paper=yes Why?"],
         ["/newassignment Final 10 +9d paper=yes opens=+8d Why?", "/newassignment Final 10 +9d Why?"],
     ),
-    "It opens at the end of that day.": (
-        [
-            "/newassignment Final 10 +9d opens=+1d Why?",
-            "/copyassignment A2 Again +9d opens=+1d",
-            "/changeassignment A7 opens=+1d",
-            "quiz.txt /newquiz Short +9d opens=+1d",
-        ],
-        ['/newassignment Later 10 +9d opens="tomorrow 8:00" Why?'],
-    ),
     "Students see it right away.": (
         ["exam.zip /sync | assign exam.md 10 2026-12-01 10:00 | publish exam.md | new exam.md"],
         [],

@@ -116,6 +116,7 @@ class Scheduled:
     stopped: bool = False
     awaited_id: str = ""
     needs_approval: bool = False
+    is_due_before: bool = False
     agreed_dates: tuple[int, ...] = ()
     delayed_until: datetime | None = None
     text: str = ""

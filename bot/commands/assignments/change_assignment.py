@@ -30,9 +30,6 @@ from bot.commands.assignments.assignments import (
     find_changeable,
 )
 from bot.commands.assignments.group_move import move_lines
-from bot.commands.assignments.new_assignment import (
-    opens_at_night,
-)
 from bot.commands.assignments.rating_links import missing_teams
 from bot.commands.assignments.rescoring import (
     WithRescoring,
@@ -134,7 +131,6 @@ async def preview_change(chat: Chat, values: ChangeAssignmentArgs) -> Card:
         _("Change {assignment}?", assignment=assignment.label),
         *_described(chat, changed, assignment),
         *await move_lines(chat, assignment, changed.assignment.rules.group),
-        *opens_at_night(content.rules.opens if "opens" in changes else None, chat.calendar),
         *map(
             bold,
             early_marks(content.rules.attempts_max) if assignment.questions and "attempts" in changes else [],

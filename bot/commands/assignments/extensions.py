@@ -63,7 +63,7 @@ from bot.core.phrases import names_together
 from bot.core.previews.effect_values import ClassDue, ForTeam, KeepsLaterDate, UsedAttempts
 from bot.core.previews.effects import Preview, collecting_previews, report
 from bot.core.richtext import bold
-from bot.replies import card, saved_card
+from bot.replies import button, card, saved_card
 from bot.replies.early_reading import published_solutions
 from bot.replies.notified import who_is_notified
 
@@ -112,7 +112,7 @@ async def extension_warnings(chat: Chat, assignment: Assignment, student: str, d
     if assignment.attempts_left == 0:
         name = await student_name(chat, student)
         warnings.append(
-            _("{student} has no attempts left. To allow one more, use /allowattempt.", student=name)
+            _("{student} has no attempts left. You can allow another one in the next step.", student=name)
         )
     return warnings
 
@@ -275,14 +275,21 @@ async def extension_result(
 ) -> tuple[list[str], list[Button]]:
     """Returns the lines and buttons after an extension: who is notified, and the assignment."""
     # The extension is granted anyway.
-    assignment = await unless_failed(chat.lms.get(Assignment, extension.assignment_id))
+    assignment = await unless_failed(chat.lms.assignment_for(extension.assignment_id, extension.student))
+    buttons = [open_button(assignment)] if assignment else []
+    if assignment and assignment.attempts_left == 0:
+        buttons.insert(0, another_attempt_button(assignment.id, extension.student))
     partners = [teammate.name for teammate in receipt.teammates]
     notified = (
         _("So do the others in the team: {names}. The team is notified.", names=names_together(partners))
         if partners
         else _("{student} is notified.", student=extension.student_name)
     )
-    return [who_is_notified(receipt, notified)], [open_button(assignment)] if assignment else []
+    return [who_is_notified(receipt, notified)], buttons
+
+
+def another_attempt_button(assignment_id: str, student: str) -> Button:
+    return button(_("Allow another attempt"), "allowattempt", assignment_id, student).about(student)
 
 
 class AllowAttemptArgs(TypedDict):

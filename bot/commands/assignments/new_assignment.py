@@ -51,16 +51,15 @@ from bot.content.files.hidden_parts import removed_from_assignment
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import facts, rearranged
-from bot.core.date_reader import END_OF_DAY
 from bot.core.dates import Calendar
 from bot.core.declarations.arg_kinds import DateArg, NameArg, OptionalFiles, TextArg
 from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.confirmation import PREPARED, AmendableConfirmation, Card, Confirmation, Prepared
 from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.errors import BadArgument, BadArguments
-from bot.core.i18n import N_, AnyText, _
+from bot.core.i18n import N_, _
 from bot.core.messages import FileRef, Reply
-from bot.core.richtext import Content, Text, bold, lines, quote
+from bot.core.richtext import Content, bold, lines, quote
 from bot.replies import button, card, in_rows, saved_card, total_group, upload_files
 from bot.replies.assignment_changes import early_marks
 from bot.replies.early_reading import readable_exam
@@ -100,13 +99,6 @@ class _DueOrExam(DateArg):
 
 def _due_or_exam_arg(calendar: Calendar) -> Arg:
     return ASSIGNMENT_SETTINGS["due"].arg(_DueOrExam, parse=calendar.parse_any)(calendar)
-
-
-def opens_at_night(opens: datetime | None, calendar: Calendar) -> list[Text]:
-    """A typed day without a time means 23:59, which is rarely meant for an opening."""
-    if opens is None or opens.astimezone(calendar.zone).time() != END_OF_DAY:
-        return []
-    return [bold(_("It opens at the end of that day. To open it earlier, add a time, such as 8:00."))]
 
 
 async def _likely_group(chat: Chat, values: NewAssignmentArgs) -> str | None:
@@ -179,7 +171,7 @@ async def _group_of_original(chat: Chat, values: CopyAssignmentArgs) -> str | No
 
 def _opening_of_copy(calendar: Calendar) -> Arg:
     hint = N_("Empty: it moves with the due date. A past date opens it at once.")
-    return ASSIGNMENT_SETTINGS["opens"].arg(parse=calendar.parse_any, hint=hint)(calendar)
+    return ASSIGNMENT_SETTINGS["opens"].arg(parse=calendar.parse_any_opening, hint=hint)(calendar)
 
 
 async def _groups_for_copy(chat: Chat, values: CopyAssignmentArgs) -> list[Choice]:
@@ -198,7 +190,7 @@ async def preview_copy(chat: Chat, values: CopyAssignmentArgs) -> Card:
     )
     notes = [*section_lines(chat, template, content.due), *(group.notes if values["resit"] is None else [])]
     quiz = await chat.lms.get(Quiz, template.id) if template.questions else None
-    shown, _has_remarks = _publication_card(chat, content, template.rules.files, notes, template.questions)
+    shown, _has_warning = _publication_card(chat, content, template.rules.files, notes, template.questions)
     for line in early_marks(content.rules.attempts_max) if quiz and not quiz.practice else ():
         shown = shown.with_line(line)
     for line in await _teams_of_copy(chat, template):
@@ -284,21 +276,19 @@ def _publication_card(
     notes: Sequence[str],
     questions: int = 0,
 ) -> tuple[Reply, bool]:
-    """Also returns whether the card has a remark or a warning."""
+    """Also returns whether the card has a warning."""
     has_task = content.instructions or files or questions or content.rules.on_paper
-    remarks: list[Text | AnyText] = [*opens_at_night(content.rules.opens, chat.calendar)]
     warnings = readable_exam(content, has_files=bool(files))
     shown = card(
         saving_question(content.title, content.rules)
         or _("Publish the assignment “{title}”?", title=content.title),
         _described(chat, content, files, questions),
         *notes,
-        *remarks,
         *([] if has_task else [_("No instructions.")]),
         *([quote(content.instructions)] if content.instructions else []),
         *map(bold, warnings),
     )
-    return shown, bool(remarks or warnings)
+    return shown, bool(warnings)
 
 
 async def _published(chat: Chat, receipt: Receipt[Assignment], in_total: str | None = None) -> Reply:

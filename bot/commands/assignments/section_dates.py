@@ -40,8 +40,8 @@ async def reopening_warnings(chat: Chat, assignment: Assignment, until: datetime
     if reopens and assignment.questions and assignment.rules.attempts_max and assignment.submissions:
         warnings.append(
             _(
-                "Attempts that were graded when the quiz closed cannot be continued. For a new one, "
-                "use /allowattempt."
+                "Attempts that were graded when the quiz closed cannot be continued. You can allow a "
+                "student another one afterwards."
             )
         )
     return warnings

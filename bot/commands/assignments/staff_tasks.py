@@ -1,22 +1,40 @@
 """What waits for an instructor or an assistant."""
 
+from collections import Counter
 from collections.abc import Awaitable, Sequence
 from dataclasses import dataclass
 from enum import Enum, auto
 from typing import Any
 
 from bot.arguments.sections import chosen_sections
+from bot.arguments.weeks import week_name
 from bot.chat import Chat
-from bot.client import Assignment, Forum, Grade, ListSlice, LmsError, Regrade, Submission, Window
+from bot.client import (
+    Assignment,
+    Autograder,
+    Forum,
+    Grade,
+    ListSlice,
+    LmsError,
+    Regrade,
+    Scheduled,
+    Submission,
+    TimedAttempt,
+    Week,
+    Window,
+)
 from bot.commands.assignments import sent_earlier
 from bot.commands.invitations.requests import waiting_requests
 from bot.commands.routing import menu_button
+from bot.content.autograder.overview import blocked_lines
 from bot.core.blocks import Listing, Row
-from bot.core.declarations.roles import MAY_ASSIGN, MAY_RELEASE
+from bot.core.declarations.roles import INSTRUCTORS, MAY_ASSIGN, MAY_EXTEND, MAY_RELEASE
 from bot.core.errors import ignoring
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button
 from bot.replies import button, total_group
+from bot.replies.quiz_rules import lost_time_buttons, writers_button
+from bot.replies.scheduled import scheduled_label, why_stopped, why_week_stopped
 
 RELEASES_SHOWN = 3
 _FIRST = ListSlice(0, 1)
@@ -67,6 +85,9 @@ async def staff_tasks(
     questions, requests = forum.unanswered - forum.time_requests, forum.time_requests
     to_grade = ngettext("{count} submission to grade", "{count} submissions to grade", ungraded)
     tasks = [
+        *await _lost_time_tasks(chat, assignments),
+        *await _stopped_publication_tasks(chat),
+        *await _blocked_test_tasks(chat, assignments),
         *group_tasks(chat, assignments),
         Task(
             ungraded,
@@ -99,6 +120,70 @@ async def staff_tasks(
         *held,
     ]
     return [task for task in tasks if task.count]
+
+
+async def _lost_time_tasks(chat: Chat, assignments: Sequence[Assignment]) -> list[Task]:
+    """The attempts at quizzes that wait for a decision after an outage."""
+    timed = {each.id: each for each in _current(assignments) if each.limit_minutes and each.is_published}
+    if not (timed and chat.roles & MAY_EXTEND):
+        return []
+    attempts = await chat.lms.get_all(TimedAttempt, lost_time=True)
+    waiting = Counter(each.assignment_id for each in attempts if not each.has_ended)
+    return [
+        Task(
+            waiting[id_],
+            ngettext(
+                "{count} student lost time in an outage",
+                "{count} students lost time in an outage",
+                waiting[id_],
+            ),
+            writers_button(id_),
+            quiz.label,
+            lost_time_buttons(id_)[:1],
+        )
+        for id_, quiz in timed.items()
+    ]
+
+
+async def _stopped_publication_tasks(chat: Chat) -> list[Task]:
+    """The weeks and items that were not published at their time, or will not be."""
+    if not chat.roles & INSTRUCTORS:
+        return []
+    weeks = [
+        _on_hold(button(week_name(each.number, each.title), "week", each.id), why_week_stopped())
+        for each in await chat.lms.get_all(Week)
+        if each.stopped
+    ]
+    items = [
+        _on_hold(button(scheduled_label(each), "scheduled", each.id), why_stopped(each))
+        for each in await chat.lms.get_all(Scheduled)
+        if each.stopped
+    ]
+    if (count := len(items)) > RELEASES_SHOWN:
+        line = ngettext("{count} scheduled item is on hold", "{count} scheduled items are on hold", count)
+        items = [Task(count, line, menu_button("scheduled"))]
+    return [*weeks, *items]
+
+
+def _on_hold(opener: Button, why: str) -> Task:
+    return Task(1, opener.label, opener, why)
+
+
+async def _blocked_test_tasks(chat: Chat, assignments: Sequence[Assignment]) -> list[Task]:
+    """The assignments whose tests give some work no points until an instructor acts."""
+    if not chat.roles & INSTRUCTORS:
+        return []
+    tasks = []
+    for each in _current(assignments):
+        is_incomplete = each.autograded and each.graded < each.submissions
+        if is_incomplete and (reasons := blocked_lines(await chat.lms.get(Autograder, each.id))):
+            line = _("Work for {assignment} waits without points", assignment=each.label)
+            tasks.append(Task(1, line, menu_button("tests", each.id), reasons[0]))
+    return tasks
+
+
+def _current(assignments: Sequence[Assignment]) -> list[Assignment]:
+    return [each for each in assignments if not (each.withdrawn or each.past_term)]
 
 
 def group_tasks(chat: Chat, assignments: Sequence[Assignment]) -> list[Task]:

@@ -233,10 +233,16 @@ async def _welcome(chat: Chat) -> Reply:
         return _with_sign_in(chat, card(welcome, *provider.how_to_sign_in(chat), buttons=buttons, menu=roles))
     if roles == NOT_SIGNED_IN:
         details = rearranged(_START_DETAILS[roles], in_page=[])
-        return _with_sign_in(chat, card(welcome, details, buttons=buttons, menu=roles))
+        return _with_sign_in(chat, card(welcome, *_way_back(chat), details, buttons=buttons, menu=roles))
     if roles == GROUP:
         buttons = [*buttons, Button(_("Open the private chat"), "start", Opens.PRIVATE)]
     return card(welcome, _START_DETAILS[roles - PERMISSIONS], buttons=buttons, menu=roles)
+
+
+def _way_back(chat: Chat) -> list[str]:
+    """For somebody whose session has ended without a sign-out."""
+    hint = _("You were signed out. If you have no password, ask your instructor for a new sign-in link.")
+    return [hint] if chat.state.ended_token else []
 
 
 def _with_sign_in(chat: Chat, reply: Reply) -> Reply:

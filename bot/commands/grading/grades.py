@@ -28,7 +28,7 @@ from bot.commands.routing import menu_button
 from bot.commands.submissions.submissions import grade_of
 from bot.core import phrases
 from bot.core.bad_values import BadValue
-from bot.core.blocks import Badge, Listing, Row, Tone, facts
+from bot.core.blocks import Listing, Row, facts
 from bot.core.declarations.arg_kinds import ButtonOption, TextArg
 from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.listeners import with_item
@@ -65,6 +65,7 @@ from bot.replies.grade_lines import (
 from bot.replies.late_day_lines import late_days_spent
 from bot.replies.mark_lines import about_mark
 from bot.replies.people_lists import in_name_order, nobody_matches
+from bot.replies.regrades import request_row
 from bot.replies.review_lines import review_buttons
 from documents.language.name_order import name_list
 from protos.limits import REGRADE_REASON_CHARACTERS_MAX
@@ -559,13 +560,7 @@ def _regrade_label(chat: Chat, regrade: Regrade) -> str:
 
 
 def _regrade_row(chat: Chat, regrade: Regrade) -> Row:
-    work, when = _regrade_label(chat, regrade), chat.calendar.day(regrade.requested_at)
-    closed = _("Withdrawn") if regrade.withdrawn else _("Closed")
-    badge = Badge(closed) if regrade.resolved else Badge(_("Waiting"), Tone.WARNING)
-    call = (
-        ("gradenext", f"request={regrade.id}") if chat.role is Role.INSTRUCTOR else ("regrades", regrade.id)
-    )
-    return Row(work, when=when, badge=badge, button=button(work, *call))
+    return request_row(chat, regrade, _regrade_label(chat, regrade))
 
 
 def _regrade_headline(chat: Chat, regrade: Regrade) -> str:

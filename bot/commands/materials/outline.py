@@ -19,6 +19,7 @@ from bot.core.i18n import _, ngettext
 from bot.core.messages import Button
 from bot.replies import button
 from bot.replies.publication import hidden_until, publication_buttons, unpublish_button
+from bot.replies.scheduled import why_week_stopped
 from protos.limits import WEEK_ITEMS_MAX, WEEKS_MAX
 
 
@@ -239,14 +240,17 @@ def _week(chat: Chat, week: Week, name: str, items: Sequence[OutlineItem]) -> Ou
     count, is_visible = sum(each.is_unpublished for each in items), any(each.is_visible for each in items)
     now = button(_("Publish now"), "publishweek", id_, "now")
     unpublishing = [unpublish_button(id_)] if any(each.is_published for each in items) else []
+    buttons = [
+        now,
+        button(_("Reschedule"), "publishweek", id_),
+        button(_("Unschedule"), "publishweek", id_, "no"),
+        *unpublishing,
+    ]
+    if week.stopped:
+        badge = Badge(_("On hold"), Tone.WARNING)
+        return replace(group, badge=badge, note=why_week_stopped(), publishing=buttons)
     if week.publish_at:
         note = scheduled_note(chat, week.publish_at, items)
-        buttons = [
-            now,
-            button(_("Reschedule"), "publishweek", id_),
-            button(_("Unschedule"), "publishweek", id_, "no"),
-            *unpublishing,
-        ]
         badge = Badge(_("Scheduled"), Tone.NEW)
         items = [
             replace(item, row=replace(item.row, badge=badge)) if item.is_unpublished else item
@@ -263,7 +267,7 @@ def _week(chat: Chat, week: Week, name: str, items: Sequence[OutlineItem]) -> Ou
         badge=Badge(_("Partly published"), Tone.WARNING)
         if is_visible
         else Badge(_("Unpublished"), Tone.DRAFT),
-        note=why_stopped() if week.stopped else note,
+        note=note,
         publishing=[now.primary, button(_("Publish later"), "publishweek", id_), *unpublishing],
     )
 
@@ -278,10 +282,3 @@ def scheduled_note(chat: Chat, at: datetime, items: Sequence[OutlineItem]) -> st
             when=chat.calendar.due(at),
         )
     return hidden_until(chat, at)
-
-
-def why_stopped() -> str:
-    return _(
-        "At its time, an assignment was already due or could have given away a secret, or the person who "
-        "scheduled it had lost the permission. Publish it again to see why."
-    )

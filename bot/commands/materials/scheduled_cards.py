@@ -10,7 +10,7 @@ from bot.core.i18n import _
 from bot.core.messages import Reply
 from bot.replies import button, saved_card
 from bot.replies.publication import only_for_staff
-from bot.replies.scheduled import scheduled_label, waits_for_week
+from bot.replies.scheduled import scheduled_label, waits_for_week, why_stopped
 
 LONG_AGO = datetime(2000, 1, 1, tzinfo=UTC)
 """Means now, also in a retry and on a node whose clock is behind."""
@@ -45,22 +45,6 @@ def when_published(chat: Chat, item: Scheduled) -> list[str]:
             ),
         ]
     return details
-
-
-def why_stopped(item: Scheduled) -> str:
-    if item.awaited_id:
-        return _(
-            "It is on hold, because it may be a solution, and somebody could still hand in {assignment}. "
-            "Publish it now, or give it a new date.",
-            assignment=phrases.item_label(item.awaited_id),
-        )
-    if item.needs_approval:
-        return _("It is on hold, because it may give away a secret. Choose “Publish now” to see why.")
-    return _(
-        "It is on hold, because {author} lost the right to publish it. An instructor can publish, move or "
-        "delete it.",
-        author=item.author,
-    )
 
 
 def is_part_of_hidden_week(item: Scheduled) -> bool:

@@ -5,7 +5,7 @@ from datetime import datetime
 from typing import TypedDict
 
 from bot import arguments
-from bot.arguments.weeks import MORNING, NOW, week_name, week_named, week_word
+from bot.arguments.weeks import NOW, week_name, week_named, week_word
 from bot.chat import Chat
 from bot.client import Event, Material, NewMaterialVersion, NewWeekChange, NewWeekPublication, Scheduled, Week
 from bot.client.weeks import week_id
@@ -18,7 +18,6 @@ from bot.commands.materials.outline import (
     scheduled_note,
     set_week_title,
     store_guessed_weeks,
-    why_stopped,
 )
 from bot.commands.materials.overview import LONG_PAGE_ITEMS
 from bot.commands.materials.week_files import Addition, add_files, files_button, prepare_files
@@ -40,6 +39,8 @@ from bot.core.previews.write_reports import outside_undo
 from bot.core.richtext import lines
 from bot.replies import PAGE, as_current_state, button, card, paginate, saved_card
 from bot.replies.publication import unpublish_button
+from bot.replies.scheduled import why_week_stopped
+from bot.settings.kinds import OPENING_TIME
 from bot.settings.materials import content_of
 from protos import lms_pb2 as lms
 from protos.limits import TITLE_CHARACTERS_MAX
@@ -162,7 +163,7 @@ class PublishArgs(WhichWeek):
 
 def _when_arg(calendar: Calendar) -> Arg:
     def parse(words: str) -> str | datetime:
-        return _WORDS.get(words.strip().lower()) or calendar.parse(words)
+        return _WORDS.get(words.strip().lower()) or calendar.parse_opening(words)
 
     async def question(chat: Chat, values: PublishArgs) -> PartQuestion | None:
         """A page gets the form instead."""
@@ -178,7 +179,7 @@ def _when_arg(calendar: Calendar) -> Arg:
         calendar=calendar,
         label=N_("Publish on"),
         parts=question,
-        input=Input(Kind.DATE, time=f"{MORNING:%H:%M}"),
+        input=Input(Kind.DATE, time=OPENING_TIME),
         required=False,
         is_prominent=True,
         none_word=NOT_YET,
@@ -306,5 +307,7 @@ def stopped(event: Event, item: Week, calendar: Calendar) -> Notice | None:
         return None
     name = week_name(item.number, item.title)
     return Notice(
-        _("{item} was not published", item=phrases.quoted(name)), why_stopped(), button(name, "week", item.id)
+        _("{item} was not published", item=phrases.quoted(name)),
+        why_week_stopped(),
+        button(name, "week", item.id),
     )

@@ -181,7 +181,7 @@ def user_content(chat: Chat, user: User) -> ItemContent:
     buttons: list[Button] = []
     if not user.disabled:
         buttons.append(_link_button(user))
-    if not (user.disabled or (user.without_password and not user.connected) or own):
+    if not (user.disabled or _needs_link(user) or own):
         buttons.append(
             button(_("Reset the password"), "resetpassword", user.username).about(user.username).dangerous
         )
@@ -240,8 +240,18 @@ async def preview_enabling(chat: Chat, values: EnableArgs) -> Reply:
         raise BadValue(_("{username} is not disabled.", username=user.username))
     return card(
         _("Enable {name} ({username}) again?", name=user.display_name, username=user.username),
-        _("They can sign in again with their password, or with a new sign-in link."),
+        _way_back(user),
     )
+
+
+def _needs_link(user: User) -> bool:
+    return user.without_password and not user.connected
+
+
+def _way_back(user: User) -> str:
+    if _needs_link(user):
+        return _("They have no password, so send them a new sign-in link.")
+    return _("They can sign in again as before.")
 
 
 @router.command(
@@ -255,11 +265,13 @@ async def preview_enabling(chat: Chat, values: EnableArgs) -> Reply:
 )
 async def enable(chat: Chat, values: EnableArgs) -> Reply:
     receipt = await chat.lms.post(chat.request_id, NewDisabling(username=values["username"], disabled=False))
+    user, link = receipt.item, _link_button(receipt.item)
     return saved_card(
         receipt,
-        _("Enabled {username}", username=receipt.item.username),
-        _user_facts(receipt.item),
-        buttons=[_link_button(receipt.item)],
+        _("Enabled {username}", username=user.username),
+        _user_facts(user),
+        *([_way_back(user)] if _needs_link(user) else []),
+        buttons=[link.primary if _needs_link(user) else link],
     )
 
 

@@ -14,7 +14,6 @@ from bot.commands.materials.scheduled_cards import (
     is_part_of_hidden_week,
     scheduled_card,
     when_published,
-    why_stopped,
 )
 from bot.commands.publishing import router
 from bot.commands.publishing.publishing import PublishArgs, preview_publishing, publish
@@ -33,7 +32,8 @@ from bot.core.messages import Reply
 from bot.core.richtext import Content, quote
 from bot.replies import PAGE, button, card, download_file, paginate, saved_card
 from bot.replies.publication import state_badge, unpublish_button
-from bot.replies.scheduled import scheduled_label
+from bot.replies.scheduled import scheduled_label, why_stopped
+from bot.settings.kinds import OPENING_TIME
 from bot.settings.materials import MATERIAL_SETTINGS, Publication
 from protos import lms_pb2 as lms
 
@@ -46,7 +46,7 @@ _WORDS = {
 
 def _change_arg(calendar: Calendar) -> Arg:
     def parse(words: str) -> str | datetime:
-        return _WORDS.get(words.strip().lower()) or calendar.parse(words)
+        return _WORDS.get(words.strip().lower()) or calendar.parse_opening(words)
 
     return DateArg(
         "change",
@@ -54,7 +54,7 @@ def _change_arg(calendar: Calendar) -> Arg:
         parse=parse,
         required=False,
         calendar=calendar,
-        input=Input(Kind.LINE),
+        input=Input(Kind.LINE, time=OPENING_TIME),
     )
 
 

@@ -347,16 +347,13 @@ class _Reader:
         if self.before is not NO_QUIZ:
             return None
         typed, calendar = self._edited.settings, self._chat.calendar
-        parse, closes, opens, attempts = (
-            calendar.parse if is_preview else calendar.parse_any,
-            None,
-            None,
-            None,
-        )
+        parse = calendar.parse if is_preview else calendar.parse_any
+        parse_opening = calendar.parse_opening if is_preview else calendar.parse_any_opening
+        closes, opens, attempts = None, None, None
         with self._at("closes"):
             closes = parse(_required(typed.closes))
         with self._at("opens"):
-            opens = parse(typed.opens) if typed.opens else None
+            opens = parse_opening(typed.opens) if typed.opens else None
             if opens and closes and opens >= closes:
                 why = _("must be before it closes ({when})", when=calendar.deadline(closes))
                 raise BadValue(phrases.capitalize(why))

@@ -12,7 +12,6 @@ from bot.client import Assignment, ExtraTime, NewAddedTime, NewExtraTime, TimedA
 from bot.commands.assignments.assignments import ASSIGNMENT
 from bot.commands.quizzes import router
 from bot.commands.quizzes.quiz_clock import exact_duration
-from bot.commands.quizzes.writers import writers_button
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.bad_values import BadValue
@@ -26,6 +25,7 @@ from bot.core.declarations.roles import MAY_EXTEND
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply
 from bot.replies import button, card, saved_card
+from bot.replies.quiz_rules import writers_button
 from protos.limits import EXTRA_TIME_PERCENT_MAX, QUIZ_MINUTES_MAX
 
 NO_EXTRA_TIME = 100

@@ -38,7 +38,6 @@ from bot.commands.assignments.first_state import (
     saving_question,
     state_buttons,
 )
-from bot.commands.assignments.new_assignment import opens_at_night
 from bot.commands.assignments.rescoring import (
     WithRescoring,
     choose_rescoring,
@@ -410,7 +409,6 @@ def describe_new(chat: Chat, quiz: Quiz, values: QuizPlan, group: str) -> list[C
             QUIZ_SETTINGS["hold"].put(quiz, False), chat.calendar
         ),  # `right_answers` says that
         *describe_groups(quiz.groups, quiz.questions),
-        *opens_at_night(opens, chat.calendar),
         *([_("The best attempt counts")] if values["best"] else []),
         right_answers,
         *([] if values["practice"] or is_held else early_marks(attempts)),

@@ -42,7 +42,7 @@ from bot.core.i18n import N_, _, words_in_all_languages
 from bot.core.messages import Button, Reply, Role
 from bot.core.turn import repeatable
 from bot.replies import button, card
-from bot.replies.quiz_rules import own_quiz
+from bot.replies.quiz_rules import WRITERS, own_quiz
 from protos.limits import QUESTION_CHARACTERS_MAX
 
 OFFERED_QUIZZES_MAX = 3
@@ -192,7 +192,7 @@ async def take_quiz(chat: Chat, values: QuizArgs) -> Reply:
     assignment = await find_quiz(chat, values["assignment"])
     if chat.role is not Role.INSTRUCTOR:
         return await _for_student(chat, assignment, values)
-    if values["step"] == review.WRITERS:
+    if values["step"] == WRITERS:
         return await writers.writers_card(chat, assignment, values["answer"] or "")
     return await results_card(chat, assignment, await chat.lms.get(Quiz, assignment.id))
 

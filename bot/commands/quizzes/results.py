@@ -3,7 +3,6 @@
 from bot.chat import Chat
 from bot.client import Assignment, QuestionResults, Quiz, QuizQuestion
 from bot.commands.assignments import sent_earlier
-from bot.commands.quizzes.writers import writers_button
 from bot.content.quiz_formats.display import (
     fill_in,
     in_a_row,
@@ -20,6 +19,7 @@ from bot.core.i18n import _, decimal, ngettext, percentage
 from bot.core.messages import Reply
 from bot.core.richtext import Text, lines
 from bot.replies import button, card
+from bot.replies.quiz_rules import writers_button
 
 
 async def results_card(chat: Chat, assignment: Assignment, quiz: Quiz) -> Reply:

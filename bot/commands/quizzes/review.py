@@ -11,10 +11,11 @@ from bot.core.i18n import AnyText, _, ngettext
 from bot.core.messages import Button, Reply, Subject, Turn
 from bot.core.richtext import Text, lines
 from bot.replies import card, in_rows
+from bot.replies.quiz_rules import WRITERS
 
 SHOW, CLEAR, REVIEW, HAND_IN = "show", "clear", "review", "handin"
 """What a button does. That for HAND_IN adds the tag of the answers that its message shows."""
-START, WRITERS = "start", "writers"
+START = "start"
 STEPS = frozenset({SHOW, CLEAR, REVIEW, HAND_IN, START, WRITERS})
 NUMBERS_IN_A_ROW = 5
 

@@ -8,7 +8,7 @@ from typing import Annotated
 from bot import arguments
 from bot.chat import Chat
 from bot.client import Assignment, Event, LmsClient, TimedAttempt, User
-from bot.commands.quizzes import review, router
+from bot.commands.quizzes import router
 from bot.commands.quizzes.quiz_clock import exact_duration, time_left
 from bot.commands.routing import Notice
 from bot.core import phrases
@@ -20,6 +20,7 @@ from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Reply
 from bot.core.richtext import Block, Text, lines
 from bot.replies import button, card
+from bot.replies.quiz_rules import lost_time_buttons, writers_button
 from protos import lms_pb2 as lms
 
 ROWS_MAX = 40
@@ -52,7 +53,7 @@ async def find_writers(chat: Chat, request: FindWriters) -> Writers:
     attempts = await chat.lms.get_all(TimedAttempt, assignment_id=request.quiz)
     found = [each for each in attempts if arguments.has_words(request.words, each.student_name, each.student)]
     found.sort(key=lambda each: (not each.lost_seconds, each.student_name.casefold()))
-    buttons = _decisions(request.quiz) if any(each.lost_seconds for each in attempts) else ()
+    buttons = lost_time_buttons(request.quiz) if any(each.lost_seconds for each in attempts) else ()
     return Writers(
         request,
         ngettext("{count} student is writing.", "{count} students are writing.", len(attempts))
@@ -83,17 +84,6 @@ def _loss(attempt: TimedAttempt) -> str:
     return _("lost {time}", time=exact_duration(attempt.lost_seconds))
 
 
-def _decisions(quiz_id: str) -> tuple[Button, ...]:
-    return (
-        button(_("Give the time back"), "addtime", quiz_id, "lost=yes").primary,
-        button(_("Do not give it back"), "addtime", quiz_id, "lost=no"),
-    )
-
-
-def writers_button(quiz_id: str) -> Button:
-    return button(_("Who is writing"), "quiz", quiz_id, f"step={review.WRITERS}")
-
-
 async def writers_card(chat: Chat, assignment: Assignment, words: str) -> Reply:
     writers = await find_writers(chat, FindWriters(assignment.id, words))
     search = Search(writers_button(assignment.id).data, _("Name"), words)
@@ -107,7 +97,7 @@ def time_lost(event: Event, assignment: Assignment, calendar: Calendar) -> Notic
     return Notice(
         _("The course servers were down during {quiz}", quiz=assignment.label),
         "",
-        (_decisions(assignment.id), (writers_button(assignment.id),)),
+        (lost_time_buttons(assignment.id), (writers_button(assignment.id),)),
     )
 
 

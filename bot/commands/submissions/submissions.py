@@ -13,9 +13,10 @@ from bot.arguments.people import STUDENT, require_instructor, student_name
 from bot.arguments.sections import SECTION, by_section
 from bot.arguments.titles import original_id, submission_label
 from bot.chat import Chat
-from bot.client import Assignment, Grade, ListSlice, LmsClient, NewSentTimeAcceptance, Submission
+from bot.client import Assignment, Grade, ListSlice, LmsClient, NewSentTimeAcceptance, Regrade, Submission
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
+from bot.commands.assignments.extensions import another_attempt_button
 from bot.commands.assignments.submission_drafts import describe_drafts
 from bot.commands.routing import menu_button
 from bot.commands.submissions import arrival, counted_attempt, last_answers, router
@@ -64,6 +65,7 @@ from bot.replies.grade_lines import (
 )
 from bot.replies.item_content import ItemContent, item_card
 from bot.replies.late_day_lines import late_days_spent
+from bot.replies.regrades import request_row
 from documents.language.name_search import fit
 from protos.receipts import short_receipt
 
@@ -408,6 +410,7 @@ async def submission_content(chat: Chat, submission: Submission, *, with_work: b
         details.append(facts(*await _different_grades(chat, submission, grade)))
         if grade:
             details += grade_details(grade)
+        details += await _regrade_requests(chat, submission)
         actions += _instructor_buttons(chat, submission, assignment, grade)
     else:
         actions += _student_buttons(submission, assignment)
@@ -552,6 +555,19 @@ def _being_graded(submission: Submission) -> list[str]:
     return [_("{grader} is grading it", grader=submission.claimed_by)]
 
 
+async def _regrade_requests(chat: Chat, submission: Submission) -> list[Listing]:
+    """For staff: the requests about this work, by any member of its team."""
+    work = {each.username: each.submission_id for each in submission.team}
+    work[submission.student] = submission.id
+    rows = [
+        request_row(chat, each, _("Regrade request by {student}", student=each.student_name))
+        for student, submission_id in work.items()
+        for each in await chat.lms.get_all(Regrade, assignment_id=submission.assignment_id, student=student)
+        if each.submission_id == submission_id
+    ]
+    return [Listing(rows)] if rows else []
+
+
 async def _different_grades(chat: Chat, submission: Submission, grade: Grade | None) -> list[FactPair]:
     """Lists the members of the team whose grade differs from `grade`."""
     points = grade and grade_points(grade)
@@ -668,9 +684,7 @@ def _instructor_buttons(
     )
     label = _("Change the grade") if grade else _("Grade it")
     grade_it = grading_buttons(label, submission.id, grade)
-    another = button(_("Allow another attempt"), "allowattempt", assignment.id, submission.student).about(
-        submission.student
-    )
+    another = another_attempt_button(assignment.id, submission.student)
     return [
         *decisions,
         *(each if grade else each.primary for each in grade_it),

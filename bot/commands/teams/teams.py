@@ -55,7 +55,7 @@ from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Pre
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.naming import People
 from bot.core.declarations.roles import MAY_ASSIGN, STAFF, STUDENTS
-from bot.core.errors import BadArgument, asking_again
+from bot.core.errors import BadArgument, asking_again, unless_failed
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import Button, FileRef, Reply, Role
 from bot.core.previews.effects import with_digest
@@ -237,13 +237,15 @@ async def change_team(chat: Chat, values: TeamArgs) -> Reply:
     if item.startswith("A"):
         invited = [name for name in _SEPARATOR.split(words) if name]
         with asking_again("partners"):
-            return _invited(
-                await chat.lms.post(chat.request_id, NewTeamMembership(assignment_id=item, invited=invited))
+            receipt = await chat.lms.post(
+                chat.request_id, NewTeamMembership(assignment_id=item, invited=invited)
             )
+        return await _invited(chat, receipt)
     if words.strip().lower() == JOIN:
-        return _joined(await chat.lms.post(chat.request_id, NewTeamMembership(team_id=item)), chat.username)
+        return await _joined(chat, await chat.lms.post(chat.request_id, NewTeamMembership(team_id=item)))
     if words.strip().lower() == LEAVE:
-        return _left(await chat.lms.post(chat.request_id, NewTeamMembership(team_id=item, leave=True)))
+        leaving = NewTeamMembership(team_id=item, leave=True)
+        return await _left(chat, await chat.lms.post(chat.request_id, leaving))
     why = _("Type {join} or {leave} after {team}.", join=JOIN, leave=LEAVE, team=item)
     raise BadArgument("partners", why)
 
@@ -628,12 +630,12 @@ def own_members(team: Team) -> str:
     return _("Your team for {assignment}: {names}", assignment=title, names=names)
 
 
-def _invited(receipt: Receipt[Team]) -> Reply:
+async def _invited(chat: Chat, receipt: Receipt[Team]) -> Reply:
     team = receipt.item
     waiting = [member for member in team.members if member.invited]
     title = phrases.item_label(team.assignment_id, team.assignment_title)
     if not waiting:
-        return saved_card(receipt, own_members(team), buttons=_next_steps(team))
+        return saved_card(receipt, own_members(team), buttons=await _next_steps(chat, team))
     return saved_card(
         receipt,
         _("Invited {names} to your team for {assignment}", names=member_names(waiting), assignment=title),
@@ -641,13 +643,13 @@ def _invited(receipt: Receipt[Team]) -> Reply:
             "One of you hands in for the whole team. You can do that now: it also counts for those "
             "who accept later, unless they have handed in their own work or can no longer hand in."
         ),
-        buttons=_next_steps(team),
+        buttons=await _next_steps(chat, team),
     )
 
 
-def _joined(receipt: Receipt[Team], username: str) -> Reply:
+async def _joined(chat: Chat, receipt: Receipt[Team]) -> Reply:
     team = receipt.item
-    own = next(member for member in team.members if member.username == username)
+    own = next(member for member in team.members if member.username == chat.username)
     shared_id = own.submission_id
     if shared_id:
         details = _(
@@ -666,20 +668,27 @@ def _joined(receipt: Receipt[Team], username: str) -> Reply:
         details,
         buttons=[button(phrases.open_item(shared_id), "submissions", shared_id)]
         if shared_id
-        else _next_steps(team),
+        else await _next_steps(chat, team),
     )
 
 
-def _left(receipt: Receipt[Team]) -> Reply:
+async def _left(chat: Chat, receipt: Receipt[Team]) -> Reply:
     team = receipt.item
     title = phrases.item_label(team.assignment_id, team.assignment_title)
     return saved_card(
         receipt,
         _("You are not in the team for {assignment}", assignment=title),
         _("What was handed in before stays as it is."),
-        buttons=_next_steps(team),
+        buttons=await _next_steps(chat, team),
     )
 
 
-def _next_steps(team: Team) -> list[Button]:
-    return [button(_("Hand in"), "submit", team.assignment_id).primary, menu_button("teams")]
+async def _next_steps(chat: Chat, team: Team) -> list[Button]:
+    """The student may have no attempt left, for example after the team has handed in."""
+    assignment = await unless_failed(chat.lms.get(Assignment, team.assignment_id))
+    if assignment and assignment.can_hand_in:
+        first = button(_("Hand in"), "submit", team.assignment_id).primary
+    else:
+        title = phrases.item_label(team.assignment_id, team.assignment_title)
+        first = button(title, "assignments", team.assignment_id)
+    return [first, menu_button("teams")]

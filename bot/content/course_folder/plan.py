@@ -32,7 +32,7 @@ from bot.content.course_folder.plan_assignments import plan_assignments
 from bot.content.course_folder.plan_materials import plan_materials
 from bot.content.course_folder.plan_settings import plan_settings, planned_default_penalty
 from bot.content.course_folder.plan_tests import plan_tests
-from bot.content.course_folder.plan_weeks import plan_weeks
+from bot.content.course_folder.plan_weeks import earlier_weeks, plan_weeks
 from bot.content.course_folder.plan_weights import plan_weights
 from bot.content.course_folder.progress import SILENT, Progress, changes_done
 from bot.content.course_folder.steps import Plan, rehearse_step
@@ -68,6 +68,7 @@ async def plan_for(
         await plan_materials(plan, materials, scheduled)
         await plan_announcements(plan, scheduled)
         plan.likely_groups = await likely_groups(plan)
+        plan.earlier_weeks = await earlier_weeks(plan)
         ids = await plan_assignments(plan, await planned_default_penalty(plan))
         await plan_tests(plan, ids)
         await plan_weeks(plan, materials, scheduled)

@@ -48,6 +48,30 @@ async def plan_weeks(plan: Plan, materials: Sequence[Material], scheduled: Seque
     await _plan_order(plan, stored)
 
 
+async def earlier_weeks(plan: Plan) -> list[NewWeekPublication]:
+    """Returns the value for `Plan.earlier_weeks`."""
+    if not plan.contents.week_entries:
+        return []
+    times, now = {week.number: week.publish_at for week in await plan.lms.get_all(Week)}, plan.calendar.now()
+    found = []
+    for new in plan.contents.week_entries:
+        old, later = times.get(new.number), _later(new, now)
+        if old is None or (later and later >= old):
+            continue
+        in_folder, in_course = ({"publish": opening(each)} for each in (new.publish_at, old))
+        if compare(in_folder, in_course, plan.origins.get(_key(new)), now).from_folder:
+            found.append(NewWeekPublication(week_id=week_id(new.number), at=later))
+    return found
+
+
+def _key(week: FolderWeek) -> str:
+    return f"week {week.number}"
+
+
+def _later(week: FolderWeek, now: datetime) -> datetime | None:
+    return week.publish_at if week.publish_at and week.publish_at > now else None
+
+
 def _settings(title: str, paths: Sequence[str], publish_at: datetime | None) -> Settings:
     return {"title": digest(title), "items": digest(paths), "publish": opening(publish_at)}
 
@@ -60,7 +84,7 @@ async def _plan_week(
     unpublished: Sequence[str],
 ) -> None:
     """`unpublished` are the paths of the items that the course would publish with the week."""
-    now, key = plan.calendar.now(), f"week {new.number}"
+    now, key = plan.calendar.now(), _key(new)
     paths = [path for path in new.items if path in plan.item_ids]
     positions = {path: each.position for path, each in placements.items() if each.week == new.number}
     placed = sorted(filter(positions.get, paths), key=lambda path: positions[path])
@@ -73,7 +97,7 @@ async def _plan_week(
     if not changed:
         plan.remember(origin)
         return
-    later = new.publish_at if new.publish_at and new.publish_at > now else None
+    later = _later(new, now)
 
     async def run(lms: LmsClient, request_id: str) -> None:
         item_ids = (

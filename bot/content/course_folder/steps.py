@@ -6,7 +6,16 @@ from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from bot.client import EmbeddedFile, File, FileDecision, LmsClient, LmsError, Origin, Placement
+from bot.client import (
+    EmbeddedFile,
+    File,
+    FileDecision,
+    LmsClient,
+    LmsError,
+    NewWeekPublication,
+    Origin,
+    Placement,
+)
 from bot.client.contract import Post
 from bot.content.course_folder.answers import ABOUT_IDENTITY, Answer, Verb
 from bot.content.course_folder.choices import Choices
@@ -69,6 +78,8 @@ class Plan:
     """The id of each item by its path in the folder. That of a new one is empty until its step has run."""
     likely_groups: Mapping[str, str] = field(default_factory=dict)
     """By their place, for the graded assignments whose entries name no group. Empty if none fits."""
+    earlier_weeks: Sequence[NewWeekPublication] = ()
+    """The scheduled weeks that the folder publishes earlier, or no longer schedules."""
     asks: bool = False
     """Somebody sees the plan before it is carried out."""
     _uploaded: set[str] = field(default_factory=set)
@@ -105,8 +116,10 @@ class Plan:
             with collecting_previews() as previews:
                 details = await preview(secrets.token_hex(16)) if preview else None
         except LmsError as error:
-            self.remarks.append(replace(step, section=Section.REFUSED, details=[self.refusal(error)]))
-            return False
+            if not (error.reason == "DUE_BEFORE_SCHEDULE" and self.earlier_weeks):
+                self.remarks.append(replace(step, section=Section.REFUSED, details=[self.refusal(error)]))
+                return False
+            step, details = self._after_earlier_weeks(step), None
         if not any(each.digests for each in previews):
             previews = await rehearse_step(step, self.lms) or previews
         found = Preview.sum_of(previews)
@@ -130,6 +143,16 @@ class Plan:
             # Only an answer about a file is a yes to its findings.
             report(replace(found, effects=tuple(effects), doubtful_files=()))
         return True
+
+    def _after_earlier_weeks(self, step: Step) -> Step:
+        """A due date can move before the time of its week only after that time has moved."""
+
+        async def run(lms: LmsClient, request_id: str) -> None:
+            for week in self.earlier_weeks:
+                await lms.unconfirmed().post(f"{request_id[:32]}-{week.week_id}", week)
+            await step.run(lms.unconfirmed(), request_id)
+
+        return replace(step, run=run)
 
     def is_told_to_publish(self, step: Step) -> bool:
         return any(each.verb == Verb.PUBLISH and each.key == step.key for each in self.answers)

@@ -15,7 +15,7 @@ A command does not take them, because they would change where its date ends and 
 from bot.core.date_reader.day_ranges import read_month, read_range, week_around
 from bot.core.date_reader.fixed_forms import read_clock_time, read_iso_day
 from bot.core.date_reader.moments import ZONE_NAME, continues_date, read_moment, zone_name
-from bot.core.date_reader.phrases import BEGINNING_OF_DAY, END_OF_DAY, is_date, read_date, read_day
+from bot.core.date_reader.phrases import BEGINNING_OF_DAY, END_OF_DAY, MORNING, is_date, read_date, read_day
 from bot.core.date_reader.words import (
     ANY_PART_OF_DAY,
     ANY_WEEKDAY,
@@ -34,6 +34,7 @@ __all__ = [
     "END_OF_DAY",
     "FOLDED_DAY_WORDS",
     "LAST",
+    "MORNING",
     "NEXT",
     "PARTS_OF_DAY",
     "WEEKDAYS",

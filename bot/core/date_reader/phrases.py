@@ -23,7 +23,7 @@ from bot.core.date_reader.words import (
 )
 from bot.core.i18n import _, current_language
 
-BEGINNING_OF_DAY, END_OF_DAY = time(0, 0), time(23, 59)
+BEGINNING_OF_DAY, MORNING, END_OF_DAY = time(0, 0), time(8), time(23, 59)
 
 _DAY_AFTER_TOMORROW = re.compile(r"\b(?:day after tomorrow|uebermorgen)\b")
 _NUMBERS = {

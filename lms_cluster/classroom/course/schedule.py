@@ -458,9 +458,11 @@ def find_scheduled(search: Search) -> list[lms.Item]:
         elif not row.stopped and publication_ms(row.at_ms or 0, periods) <= search.now_ms:
             # During an upgrade, the hold cannot be stored.
             item.scheduled.awaited_id = awaited_by(item.id, search.now_ms)
-        item.scheduled.stopped = not item.scheduled.awaits_week and (
-            row.stopped or bool(item.scheduled.awaited_id) or not _author_may_publish(row)
-        )
+        if not item.scheduled.awaits_week:
+            assignment, at_ms = _assignment_of(row), max(row.at_ms or 0, search.now_ms)
+            item.scheduled.is_due_before = assignment is not None and is_due_before(assignment, at_ms)
+            has_reason = bool(item.scheduled.awaited_id) or item.scheduled.is_due_before
+            item.scheduled.stopped = row.stopped or has_reason or not _author_may_publish(row)
         if search.in_full and item.scheduled.HasField("material"):
             _add_text(item.scheduled, row)
         items.append(item)

@@ -36,7 +36,7 @@ from lms_cluster.classroom.quiz_content.question_groups import question_count
 from lms_cluster.classroom.rules_versions import GATE_VERSION
 from lms_cluster.classroom.times import instant_ms, utc
 from lms_cluster.classroom.validation import Fields
-from lms_cluster.classroom.week_members import unpublished_assignments, unpublished_materials, week_of
+from lms_cluster.classroom.week_members import has_unpublished_items, week_of
 from lms_cluster.classroom.weeks.publication import publish_week_effects, set_week_publication, with_solutions
 from lms_cluster.classroom.weeks.weeks import week_item
 from lms_cluster.errors import invalid_field, lms_error
@@ -129,8 +129,7 @@ def _week_request(wanted: lms.Publication, data: lms.NewPublication) -> lms.NewW
 def _publish_week(
     week: Week, wanted: lms.Publication, data: lms.NewPublication, context: ApplyContext
 ) -> None:
-    has_items = unpublished_materials(week.number).exists() or unpublished_assignments(week.number).exists()
-    if has_items or wanted.state == SCHEDULED:
+    if has_unpublished_items(week.number) or wanted.state == SCHEDULED:
         set_week_publication(_week_request(wanted, data), context, silent=data.silent)
         context.takes_back |= data.silent and wanted.state == PUBLISHED
 

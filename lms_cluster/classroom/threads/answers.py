@@ -13,6 +13,7 @@ from lms_cluster.classroom.questions.faq import add_entry
 from lms_cluster.classroom.questions.faq_copies import question_of_entry, retract_quotes
 from lms_cluster.classroom.questions.posts import HIDDEN, PRIVATE, SHOWN, LoadedThread, load_thread
 from lms_cluster.classroom.questions.visibility import CLASSMATE, seen_posts
+from lms_cluster.classroom.rules_versions import REOPENED_THREADS_VERSION
 from lms_cluster.classroom.threads.typed_names import TypedNames
 from protos.limits import TEXT_CHARACTERS_MAX
 from storage.state.models.faq import HiddenEntry, KnownAnswer
@@ -62,7 +63,7 @@ def delete_provisional_answers() -> None:
     delete_known_answers(values(KnownAnswer.select(KnownAnswer.thread).where(KnownAnswer.provisional)))
 
 
-def update_answer(number: int) -> LoadedThread:
+def update_answer(number: int, context: ApplyContext) -> LoadedThread:
     """Call it after each change of a class thread. Returns the thread as it is stored."""
     thread = load_thread(number)
     row, replies, endorsed = thread.row, public_replies(thread), thread.endorsed
@@ -76,23 +77,32 @@ def update_answer(number: int) -> LoadedThread:
         _quote_staff(
             row, [each for each in replies if each.is_staff_reply and each.posted_ms > row.question.edited_ms]
         )
-    thread.change(answered=is_answered(thread, is_by_staff=row.asker.role in STAFF))
+    thread.change(answered=is_answered(thread, context, is_by_staff=row.asker.role in STAFF))
     return load_thread(number)
 
 
-def is_answered(thread: LoadedThread, *, is_by_staff: bool) -> bool:
+def is_answered(thread: LoadedThread, context: ApplyContext, *, is_by_staff: bool) -> bool:
     row, replies = thread.row, public_replies(thread)
-    if thread.entry is not None or not row.question.text or (row.question.shows_name and is_by_staff):
+    if not row.question.text or (row.question.shows_name and is_by_staff):
+        return True
+    if context.version >= REOPENED_THREADS_VERSION and replies and _follows_up(thread, replies[-1]):
+        return False
+    if thread.entry is not None:
         return True
     if row.question.state == HIDDEN:
         # The asker still reads an endorsed reply, so only a private post after it can wait for the staff.
         read = [post for post in thread.posts if post.state in (SHOWN, PRIVATE)]
         deciding = [post for post in read if post.state == PRIVATE or thread.is_endorsed(post)]
         return any(post.is_staff_reply for post in read[-1:]) or any(map(thread.is_endorsed, deciding[-1:]))
-    # Staff who have replied follow the thread. Otherwise only this tells them that a classmate did not help.
     return any(post.is_staff_reply for post in replies) or any(
         post.author_id != row.asker_id for post in replies[-1:]
     )
+
+
+def _follows_up(thread: LoadedThread, reply: Post) -> bool:
+    """Whether the asker has written this reply, and staff have endorsed no answer since."""
+    is_endorsed_since = thread.entry is not None and thread.entry.known_ms >= reply.posted_ms
+    return reply.author_id == thread.row.asker_id and not (reply.is_staff_reply or is_endorsed_since)
 
 
 def _quote_staff(row: Thread, replies: list[Post]) -> None:

@@ -139,7 +139,8 @@ def _update_threads(numbers: Sequence[int], context: ApplyContext) -> None:
     TextVersion.delete().where(among(TextVersion.item_id, without_question)).execute()
     staff = set(values(User.select(User.username).where(User.role.in_(sorted(STAFF)))))
     answered = [
-        (is_answered(each, is_by_staff=each.row.asker_id in staff), each.row.number) for each in threads
+        (is_answered(each, context, is_by_staff=each.row.asker_id in staff), each.row.number)
+        for each in threads
     ]
     update_rows([Thread.answered], [Thread.number], answered)
     removed = [

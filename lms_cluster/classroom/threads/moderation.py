@@ -133,7 +133,7 @@ def moderate_thread(data: lms.NewModeration, context: ApplyContext) -> lms.PostR
         case _:
             raise invalid_field("action", "UNKNOWN_THREAD_OPTION")
     if thread.row.for_class:
-        update_answer(thread.row.number)
+        update_answer(thread.row.number, context)
     announce_change(thread, context, to_class=thread.is_public and post.state == SHOWN)
     context.detail = f"{lms.Moderation.Name(data.action).removeprefix('MODERATION_')} {post.number}"
     return context.accepted(lms.Item(id=thread.id))
@@ -191,7 +191,7 @@ def _hide(thread: LoadedThread, post: Post, context: ApplyContext) -> None:
         return
     take_back_post(thread, post, context)
     change_post(post, state=HIDDEN)
-    remove_lost_quotes(update_answer(thread.row.number), context)
+    remove_lost_quotes(update_answer(thread.row.number, context), context)
     _tell_author(thread, post, context)
     if post.number == 0:
         add_followers(thread.row.number, [context.author.username])

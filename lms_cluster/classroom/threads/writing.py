@@ -158,7 +158,7 @@ def reply_in_thread(data: lms.NewReply, context: ApplyContext) -> lms.PostRespon
     shows_name = is_staff or _chosen_name(thread, data, context)
     if thread.row.for_class:
         _add_class_reply(thread, data, context, shows_name=shows_name)
-        thread = update_answer(thread.row.number)
+        thread = update_answer(thread.row.number, context)
         if data.endorse and thread.posts[-1] in public_replies(thread):
             context.action = "answer"
             endorse_reply(thread, thread.posts[-1], context)
@@ -280,4 +280,4 @@ def _replace_text(thread: LoadedThread, post: Post, data: lms.NewPostEdit, conte
         if context.author.is_staff:
             edited = load_thread(row.number)
             renew_entry(edited, edited.posts[thread.endorsed.number], context)
-    remove_lost_quotes(update_answer(row.number), context)
+    remove_lost_quotes(update_answer(row.number, context), context)

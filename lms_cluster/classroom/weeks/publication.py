@@ -5,7 +5,6 @@ from collections.abc import Iterator
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.course.assignment_publication import (
-    is_due_before,
     show_assignment,
     showing_effects,
 )
@@ -13,24 +12,25 @@ from lms_cluster.classroom.course.early_solutions import awaited_in_week
 from lms_cluster.classroom.course.schedule import content_of, hold_solution, publication_ms, publish_row
 from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.events import MailText, Showing, declare_event
-from lms_cluster.classroom.operations import COMMANDS, AuditPolicy, command
-from lms_cluster.classroom.permissions import CLUSTER, INSTRUCTOR, Principal, current_rights
+from lms_cluster.classroom.operations import AuditPolicy, command
+from lms_cluster.classroom.permissions import CLUSTER, INSTRUCTOR
 from lms_cluster.classroom.rules_versions import GATE_VERSION
 from lms_cluster.classroom.scheduled_work import Stage, when_due
 from lms_cluster.classroom.submissions.counted_time import arrival_periods, quizzes_awaiting_answers
 from lms_cluster.classroom.times import instant_ms
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.classroom.week_members import (
+    has_unpublished_items,
     stored_week,
     unpublished_assignments,
     unpublished_materials,
     week_number,
 )
+from lms_cluster.classroom.weeks.conditions import can_be_published, require_right, require_time_to_work
 from lms_cluster.classroom.weeks.weeks import week_item
-from lms_cluster.errors import LmsError, lms_error
+from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from storage.state.events import Audience
-from storage.state.models.people import User
 from storage.state.models.weeks import Week, WeekItem
 from storage.state.sets import among
 
@@ -77,18 +77,18 @@ def set_week_publication(
 ) -> Week:
     """Publishes the week now, or sets or removes its time. Raises LmsError."""
     week = stored_week(data.week_id)
-    _require_right(week, context.author)
+    require_right(week, context.author)
     week.publish_ms, week.author_id, week.stopped = None, None, False
     if data.now:
-        if not (unpublished_materials(week.number).exists() or unpublished_assignments(week.number).exists()):
+        if not has_unpublished_items(week.number):
             raise lms_error("NOTHING_UNPUBLISHED")
-        _require_time_to_work(week, context.now_ms)
+        require_time_to_work(week, context.now_ms)
         _publish(week, data, context, silent=silent)
     elif data.HasField("at"):
         fields = Fields()
         week.publish_ms = fields.future("at", data.at, context.now_ms)
         fields.done()
-        _require_time_to_work(week, week.publish_ms or 0)
+        require_time_to_work(week, week.publish_ms or 0)
         week.author_id = context.author.username
     week.save()
     return week
@@ -121,7 +121,8 @@ def publish_scheduled_week(data: lms.NewWeekPublication, context: ApplyContext) 
     if week.publish_ms is None or week.publish_ms > context.now_ms:
         raise lms_error("NO_OPENING", assignment=data.week_id)
     context.object = ids.WEEK.id(week.number)
-    if _can_be_published(week, data, context):
+    has_unapproved_work = any(ids.ASSIGNMENT.number(each) is not None for each in data.unapproved_ids)
+    if can_be_published(week, context.now_ms) and not has_unapproved_work:
         _publish(week, data, context)
     else:
         week.stopped, context.detail = True, "stopped"
@@ -129,29 +130,6 @@ def publish_scheduled_week(data: lms.NewWeekPublication, context: ApplyContext) 
     week.publish_ms, week.author_id = None, None
     week.save()
     return context.accepted()
-
-
-def _can_be_published(week: Week, data: lms.NewWeekPublication, context: ApplyContext) -> bool:
-    try:
-        _require_right(week, current_rights(User.get_by_id(week.author_id)))
-        _require_time_to_work(week, context.now_ms)
-    except LmsError:
-        return False
-    return all(ids.ASSIGNMENT.number(each) is None for each in data.unapproved_ids)
-
-
-def _require_right(week: Week, user: Principal) -> None:
-    """Raises LmsError WRONG_ROLE, NOT_ALLOWED."""
-    COMMANDS["publish_week"].require_role(user)
-    if unpublished_assignments(week.number).exists():
-        COMMANDS["create_assignment"].require_role(user)
-
-
-def _require_time_to_work(week: Week, time_ms: int) -> None:
-    """Raises LmsError DUE_BEFORE_PUBLICATION, also during the minute in which work is due."""
-    for assignment in unpublished_assignments(week.number):
-        if is_due_before(assignment, time_ms):
-            raise lms_error("DUE_BEFORE_PUBLICATION", assignment=ids.ASSIGNMENT.id(assignment.number))
 
 
 def _publish(

@@ -26,6 +26,7 @@ from lms_cluster.classroom.week_members import (
     week_number,
     week_of,
 )
+from lms_cluster.classroom.weeks.conditions import is_on_hold
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.limits import TITLE_CHARACTERS_MAX
@@ -139,6 +140,7 @@ def find_weeks(search: Search) -> list[lms.Item]:
     items = []
     for week in search.page(weeks, Week.number):
         item = week_item(week, for_staff=is_staff)
+        item.week.stopped = is_staff and is_on_hold(week, search.now_ms)
         item.week.published.extend(published.get(week.number, ()))
         items.append(item)
     return items

@@ -318,6 +318,27 @@ def test_times_that_the_servers_wrote_are_shown_in_the_readers_zone(
     assert calendar.reread(written, calendar.absolute) == shown
 
 
+@pytest.mark.parametrize(
+    ("words", "shown"),
+    [
+        ("mon", "2026-11-09 08:00"),
+        ("tue", "2026-11-10 08:00"),
+        ("+3d", "2026-11-06 08:00"),
+        ("2 nov", "2027-11-02 08:00"),
+        ("mon 23:59", "2026-11-09 23:59"),
+        ("+2h", "2026-11-03 15:00"),
+    ],
+)
+def test_a_day_on_which_something_opens_means_its_morning(calendar: Calendar, words: str, shown: str) -> None:
+    assert calendar.canonical(calendar.parse_opening(words)) == shown
+
+
+@pytest.mark.parametrize("words", ["today", "3 nov"])
+def test_this_morning_is_not_taken_for_the_next_year(calendar: Calendar, words: str) -> None:
+    with pytest.raises(BadValue, match="3 Nov 2026 08:00 CET is in the past"):
+        calendar.parse_opening(words)
+
+
 def test_minutes_after_uhr_do_not_become_text(calendar: Calendar) -> None:
     words = parser.parse_arguments("Freitag 13 Uhr 20 Lest das.", (_DUE, _TEXT)).words
     assert words["text"] == "Lest das."

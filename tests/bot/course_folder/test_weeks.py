@@ -12,15 +12,17 @@ from bot.client import (
     NewScheduleChange,
     NewWeekChange,
     NewWeekOrder,
+    Week,
 )
 from bot.client.weeks import week_id
 from bot.commands.materials.outline import read_outline
 from bot.commands.materials.week_files import Addition
+from bot.content.course_folder.lines import Section
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 from tests.bot.commands.sync.term_folder import Chats, titles
 from tests.bot.course_folder.folders import build
-from tests.bot.course_folder.syncing import check_export, exported_contents, request_id, synced
+from tests.bot.course_folder.syncing import check_export, exported_contents, planned, request_id, synced
 
 pytestmark = pytest.mark.slow
 
@@ -64,6 +66,29 @@ async def test_the_export_builds_the_same_weeks_again(chat: Chats, clock: Clock)
         await grace.lms.post(request_id(), NewWeekChange(week_id=week_id(week), delete=True))
     await synced(grace, files, "new week02/Count/task.md")
     assert await outline(grace) == before
+
+
+async def test_a_sync_moves_a_scheduled_week_together_with_its_work(chat: Chats) -> None:
+    def folder(start: str, due: str = "sun") -> dict[str, str]:
+        course = f"""start = {start}
+            [[assignment]]
+            file = "week01/lab.md"
+            points = 5
+            due = "{due}"
+            [[week]]
+            number = 1
+            unpublished = ["week01/lab.md"]
+            publish = "wed"
+            """
+        return {"course.toml": course, "week01/lab.md": "# Lab\nCount the owls."}
+
+    grace = await chat("grace")
+    for start, days in (("2027-03-15", (17, 21)), ("2027-03-01", (3, 7)), ("2027-03-22", (24, 28))):
+        await synced(grace, folder(start))
+        (week,), (lab,) = await grace.lms.get_all(Week), await grace.lms.get_all(Assignment)
+        assert (week.publish_at.day, lab.due.day) == days
+    (refused,) = (await planned(grace, folder("2027-03-22", due="tue"))).lines(Section.REFUSED)
+    assert "due before students get it on Wed 24 Mar 2027 08:00" in refused.details[0]
 
 
 async def test_publishing_now_holds_a_solution_and_names_it(chat: Chats, clock: Clock) -> None:

@@ -7,6 +7,7 @@ import pytest
 
 from bot.notifications import own_outages
 from tests.bot.web.client import buttons_of, text_of
+from tests.bot.web.panels import overview
 from tests.bot.web.timed_quizzes import publish
 from tests.bot.web.timely_notes import room  # noqa: F401 -- a fixture
 from tests.waiting import eventually
@@ -38,3 +39,8 @@ async def test_staff_read_who_has_lost_time(room, monkeypatch, minutes) -> None:
     notice = await grace.shows("Ada: lost 4 min" if minutes == 20 else "ran out meanwhile")
     assert "Ada: lost" in text_of(notice)
     assert ("Give the time back" in str(buttons_of(notice))) == (minutes == 20)
+    assert ("1 student lost time" in text_of(await overview(grace))) == (minutes == 20)
+    if minutes == 20:
+        (give_back,) = (each for each in buttons_of(await overview(grace)) if "time back" in each["label"])
+        assert "Gave the lost time back" in text_of(await grace.say(press=give_back["data"]))
+        assert "lost time" not in text_of(await overview(grace))

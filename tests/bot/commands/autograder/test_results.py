@@ -199,8 +199,10 @@ async def test_counting_the_exit_status_keeps_the_steps_of_github_classroom(lab:
 async def test_a_failed_run_needs_no_attention_once_a_person_has_graded_the_work(lab: Lab) -> None:
     await lab.hand_in(failure=lms.RUN_FAILURE_TESTS)
     assert "grade it yourself" in (await lab.grace.run("tests", assignment="A1")).text.plain
+    assert "waits without points" in (await lab.grace.run("news")).text.plain
     await lab.grace.lms.put_grade(str(uuid4()), "S1", 5, "", 0)
     assert "grade it yourself" not in (await lab.grace.run("tests", assignment="A1")).text.plain
+    assert "waits without points" not in (await lab.grace.run("news")).text.plain
 
 
 async def test_a_rerun_names_whose_points_change_and_the_statistics_the_hardest_test(lab: Lab, chat) -> None:

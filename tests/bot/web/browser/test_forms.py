@@ -5,10 +5,11 @@ import re
 import pytest
 from playwright.async_api import expect
 
-from bot.client import Quiz
+from bot.client import GradeGroup, Quiz, weights_change
 from tests.bot.web.browser.devices import kept_by
 from tests.bot.web.browser.tabs import PHONE
 from tests.bot.web.room import set_assignment
+from tests.world import sign_in
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -25,17 +26,16 @@ async def test_a_filled_form_comes_back_after_another_action_has_ended_its_card(
     await grace.task.get_by_label("Points").fill("20")
     await grace.task.get_by_label("Due date", exact=False).first.fill("2037-11-03")
     await grace.screenshot("form-new-assignment")
-    await grace.task.get_by_text("Availability").click()
-    await grace.task.get_by_label("Opens", exact=True).fill("2037-11-02")
-    await grace.task.get_by_label("Opens: time").fill("23:59")
+    await grace.task.get_by_label("Exam on paper").check()
+    await grace.task.get_by_label("Instructions").fill("Why?")
     await grace.task.get_by_role("button", name="Publish", exact=True).click()
-    await expect(grace.task).to_contain_text("It opens at the end of that day")
+    await expect(grace.task).to_contain_text("Students get the instructions now")
     await grace.view_button("New assignment").click()
     await expect(grace.task.get_by_label("Title")).to_have_value("")
     await expect(grace.button("Go back to it")).to_be_visible()
     await grace.screenshot("form-way-back")
     await grace.button("Go back to it").click()
-    await expect(grace.task).to_contain_text("It opens at the end of that day")
+    await expect(grace.task).to_contain_text("Students get the instructions now")
     await expect(grace.button("Go back to it")).to_have_count(0)
     await grace.task.get_by_role("button", name="Confirm").click()
     await expect(grace.view.locator(".row-title")).to_have_text(["Essay"])
@@ -45,6 +45,9 @@ async def test_a_filled_form_comes_back_after_another_action_has_ended_its_card(
 async def test_an_assignment_is_created_and_changed_with_its_forms(site) -> None:
     grace = await site.open("grace", **PHONE, timezone_id="Asia/Tokyo")
     form = grace.page.locator("form.form")
+    # The group is guessed from the title, so the form is followed by a card.
+    staff = site.client.as_user(await sign_in(site.client, "grace"))
+    await staff.set_grade_weights("weights-1", weights_change([GradeGroup(name="Essays", weight=100)]))
     await grace.say("new homework Essay due 3 nov 2037", "Due date")
     await expect(form.get_by_label("Title")).to_have_value("Essay")
     await form.get_by_label("Points").press_sequentially("many")
@@ -74,7 +77,7 @@ async def test_an_assignment_is_created_and_changed_with_its_forms(site) -> None
     await points.fill("20")
     await form.get_by_label("Percent").fill("10")
     await form.get_by_label("Opens: time").fill("23:59")
-    card = await grace.press("Publish", "It opens at the end of that day")
+    card = await grace.press("Publish", "Essays")
     await expect(card).to_contain_text("Tue 3 Nov 2037 18:00 JST; course time: Tue 09:00")
     await expect(card).to_contain_text("task.txt")
     await grace.screenshot("form-card-phone")
@@ -82,7 +85,8 @@ async def test_an_assignment_is_created_and_changed_with_its_forms(site) -> None
     await expect(card.get_by_role("button", name="Confirm")).to_have_count(0)
     await form.get_by_label("Title").fill("Essay 1")
     await form.get_by_label("Opens: time").fill("08:00")
-    await expect(await grace.press("Publish", "Published Essay 1")).to_contain_text(
+    await grace.press("Publish", "Publish the assignment “Essay 1”?")
+    await expect(await grace.press("Confirm", "Published Essay 1")).to_contain_text(
         "Mon 2 Nov 2037 08:00 JST"
     )
     await expect(grace.button("Edit")).to_have_count(0)

@@ -84,6 +84,26 @@ async def test_a_student_who_was_disabled_by_mistake_can_go_on(site) -> None:
 
 
 @pytest.mark.long
+async def test_a_student_without_a_password_who_is_enabled_again_is_led_to_a_new_link(site) -> None:
+    root = await site.other("root")
+    await root.say("/adduser barbara student Barbara Liskov")
+    code = re.search(r"#start=([\w-]+)", text_of(await root.press("A sign-in link")))[1]
+    barbara = await site.open(fragment=f"#start={code}", **PHONE)
+    await barbara.press("Sign in with this link", "Welcome, Barbara Liskov")
+    barbara.failures_allowed = "401|403"
+    await root.say("/disable barbara")
+    await root.press("Confirm")
+    await barbara.shows("Your account is disabled")
+    await root.press("Enable")
+    assert "send them a new sign-in link" in text_of(await root.press("Confirm"))
+    await barbara.press("Try again", "ask your instructor for a new sign-in link")
+    await barbara.screenshot("enabled-again")
+    code = re.search(r"#start=([\w-]+)", text_of(await root.press("Create a sign-in link")))[1]
+    await barbara.page.goto(f"{barbara.url}#start={code}")
+    await barbara.press("Sign in with this link", "Welcome, Barbara Liskov")
+
+
+@pytest.mark.long
 @pytest.mark.parametrize(("role", "screen"), [("instructor", "computer"), ("assistant", "phone")])
 async def test_staff_who_come_by_a_link_first_choose_a_password(site, role, screen) -> None:
     root = await site.other("root")

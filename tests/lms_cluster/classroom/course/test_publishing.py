@@ -298,6 +298,7 @@ def test_a_first_publication_after_the_due_date_is_refused_or_stopped(course: Co
     wait(course, 80)
     assert not is_listed(course, lab)
     assert kinds_sent(course, "grace") == [lms.EVENT_KIND_SCHEDULED_STOPPED]
+    assert course.one("grace", lms.KIND_SCHEDULED, "P1").scheduled.is_due_before
 
 
 def test_changes_of_unpublished_items_notify_nobody(course: Course) -> None:

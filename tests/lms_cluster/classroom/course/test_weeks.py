@@ -107,6 +107,27 @@ def test_not_yet_cancels_the_time_and_a_passed_due_date_prevents_the_publication
     assert course.refused("grace", change_week={"week_id": "W1", "delete": True}).reason == "WEEK_NOT_EMPTY"
 
 
+def test_no_order_of_commands_schedules_an_assignment_for_after_its_due_date(course: Course) -> None:
+    def refusal(**command: Any) -> str:
+        return course.refused("grace", **command).reason
+
+    course.accepted("grace", publish_week={"week_id": "W1", "at": at(START_MS + 80 * HOUR_MS)})
+    assert refusal(create_assignment=TASK | {"awaited_week_id": "W1"}) == "DUE_BEFORE_SCHEDULE"
+    course.accepted("grace", create_assignment=TASK | {"awaited_week_id": "W2"})
+    assert refusal(change_week={"week_id": "W1", "item_ids": ["A1"]}) == "DUE_BEFORE_SCHEDULE"
+    course.accepted("grace", publish_week={"week_id": "W2", "at": at(START_MS + 9 * HOUR_MS)})
+    earlier = {"assignment_id": "A1", "assignment": TASK | {"due": at(START_MS + HOUR_MS)}}
+    assert refusal(change_assignment=earlier) == "DUE_BEFORE_SCHEDULE"
+    course.accepted("grace", publish_week={"week_id": "W2"})
+    own = {"item_id": "A1", "state": lms.PUBLICATION_STATE_SCHEDULED, "at": at(START_MS + 9 * HOUR_MS)}
+    course.accepted("grace", set_publication={"items": [own]})
+    assert refusal(change_assignment=earlier) == "DUE_BEFORE_SCHEDULE"
+    later = {"scheduled_id": "P1", "at": at(START_MS + 80 * HOUR_MS)}
+    assert refusal(change_schedule=later) == "DUE_BEFORE_SCHEDULE"
+    # Its own time comes first, so the week's does not matter.
+    course.accepted("grace", change_week={"week_id": "W1", "item_ids": ["A1"]})
+
+
 def test_an_assistant_needs_both_permissions_also_at_the_scheduled_time(course: Course) -> None:
     build(course)
     course.add("tom", lms.ROLE_ASSISTANT)
@@ -115,6 +136,7 @@ def test_an_assistant_needs_both_permissions_also_at_the_scheduled_time(course: 
     schedule(course, "tom")
     course.accepted("root", change_staff={"username": "tom", "forbid": [lms.PERMISSION_ASSIGNMENTS]})
     assert course.refused("tom", publish_week=NOW).reason == "NOT_ALLOWED"
+    assert course.one("grace", lms.KIND_WEEK, "W1").week.stopped
     wait(course, 1)
     assert events(course, "ann") == []
 

@@ -198,11 +198,24 @@ def test_a_title_is_plain_text(question: str, title: str) -> None:
     assert title_of(question) == title
 
 
-def test_a_classmates_reply_answers_a_thread_only_until_its_asker_writes_again(forum: Forum) -> None:
+def test_a_reply_answers_a_thread_only_until_its_asker_writes_again(forum: Forum) -> None:
     forum.start("ann")
-    for who, waiting in (("bob", []), ("ann", ["Q1"]), ("grace", []), ("ann", [])):
+    for who in ("bob", "ann", "grace", "cem", "ann", "grace"):
         forum.reply(who, "Well.")
-        assert forum.listed("alan", "UNANSWERED") == waiting
+        assert forum.listed("alan", "UNANSWERED") == (["Q1"] if who == "ann" else [])
+
+
+def test_an_endorsement_answers_only_what_was_asked_before_it(forum: Forum, course: Course) -> None:
+    forum.start("ann")
+    forum.reply("bob", "They overlap.")
+    forum.reply("ann", "Do they?")
+    forum.moderate("ENDORSE", post=1)
+    assert forum.listed("alan", "UNANSWERED") == []
+    course.now_ms += 1
+    forum.reply("ann", "And with four nodes?")
+    assert forum.listed("alan", "UNANSWERED") == ["Q1"]
+    forum.moderate("CLOSE")
+    assert forum.listed("alan", "UNANSWERED") == []
 
 
 def test_a_student_deletes_only_their_own_posts_and_keeps_their_pseudonym(
