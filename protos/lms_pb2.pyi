@@ -1694,7 +1694,7 @@ class Window(_message.Message):
     longest_waiting_first: _builtins.bool
     """Of the questions that wait for an instructor, those that have waited longest come first."""
     by_family_name: _builtins.bool
-    """Users and progress by the family names of the people, instead of `newest_first`. Submissions and teams by assignment, and then likewise."""
+    """Users and progress by the family names of the people, instead of `newest_first`. Submissions and teams by assignment, and then likewise. Teams that have names come first, by those."""
     def __init__(
         self,
         *,

@@ -114,6 +114,13 @@ def points_fact(maximum: int) -> FactPair:
     return _("Points"), phrases.format_points(maximum)
 
 
+def rubric_fact(rules: AssignmentRules) -> FactPair:
+    return _("Rubric"), "\n".join(
+        f"{line.criterion} ({ngettext('{count} point', '{count} points', line.points)})"
+        for line in rules.rubric
+    )
+
+
 def quiz_fact(questions: int) -> FactPair:
     return _("Quiz"), ngettext("{count} question", "{count} questions", questions) if questions else None
 

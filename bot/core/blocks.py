@@ -155,6 +155,12 @@ class Fact:
     label: str
     value: Text
 
+    @property
+    def text(self) -> Text:
+        """A value of several lines begins below the label."""
+        gap = "\n" if "\n" in self.value.plain else " "
+        return join((f"{self.label}:{gap}", self.value))
+
 
 @dataclass(frozen=True, slots=True)
 class Facts(Block):
@@ -162,7 +168,7 @@ class Facts(Block):
 
     @property
     def text(self) -> Text:
-        return lines(*(join((f"{each.label}: ", each.value)) for each in self.facts))
+        return lines(*(each.text for each in self.facts))
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,12 +5,15 @@ from collections.abc import Awaitable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
 
-from bot.core.i18n import AnyText
+from bot.core.i18n import AnyText, LazyText
 from bot.core.phrases import capitalize
 from bot.core.references import plain_titles
+from bot.core.sentences import joined
 from protos.shared.logs import Logger
 
 log = Logger(__name__)
+
+_INDEX = re.compile(r"\[(\d+)\]")
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,6 +50,25 @@ class LmsError(Exception):
         self.violations = violations or {}
         self.retry_after = retry_after
         self.field_errors = field_errors or {}
+        self.labels: dict[str, AnyText] = {}
+        """The names by which the user knows the invalid fields. `labelled` sets them."""
+
+    def explanation(self) -> str:
+        """The message for the user, with a line for each invalid field."""
+        found = [
+            why if self.is_sentence(why) else joined((self._label(field), why), ": ")
+            for field, why in self.violations.items()
+        ]
+        return joined(found or [self.message], "\n")
+
+    def is_sentence(self, why: AnyText) -> bool:
+        """Whether a violation needs no label. Errors in the content of a file begin with its name."""
+        return why == self.message or (isinstance(why, LazyText) and why.message.startswith("{file}"))
+
+    def _label(self, field: str) -> AnyText:
+        """Without a label, the end of the field's path stands in, such as the criterion in "rubric.Proof"."""
+        name = _INDEX.sub("", field.rpartition(".")[2])
+        return self.labels.get(field) or self.labels.get(name) or capitalize(name.replace("_", " "))
 
     def __str__(self) -> str:
         """The text for logs and the command line. A reply shows `message`, whose references become titles."""
@@ -75,6 +97,17 @@ def ignoring(*codes_or_reasons: str) -> Iterator[None]:
     except LmsError as error:
         if {error.code, error.reason}.isdisjoint(codes_or_reasons):
             raise
+
+
+@contextmanager
+def labelled(**labels: AnyText) -> Iterator[None]:
+    """Names the fields that the classroom may refuse in the block, as the user knows them. An inner block's
+    label comes first."""
+    try:
+        yield
+    except LmsError as error:
+        error.labels = labels | error.labels
+        raise
 
 
 class BadArgument(LmsError):
@@ -120,7 +153,7 @@ def asking_again(argument: str, *, by_row: bool = False) -> Iterator[None]:
         )
         rows: dict[int, str] = {}
         for field, why in error.violations.items():
-            if by_row and (place := re.search(r"\[(\d+)\]", field)):
+            if by_row and (place := _INDEX.search(field)):
                 rows.setdefault(int(place[1]), f"{capitalize(why)}.")
         reason = ListReason("\n".join(sentences))
         reason.rows = rows

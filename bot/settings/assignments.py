@@ -227,6 +227,7 @@ ASSIGNMENT_SETTINGS = SettingTable(
         N_("What is the rubric? For example clarity:8,proof:12."),
         example="clarity:8,proof:12",
         default=(),
+        card_line=lambda content, _calendar: assignment_rules.rubric_fact(content.rules),
         is_prominent=True,
     ),
     Setting(

@@ -44,6 +44,11 @@ def by_family_name(name: str, username: str = "") -> tuple[str, str, str]:
     return *_family_and_given(name), username
 
 
+def by_team_name(name: str) -> tuple[bool, list[str]]:
+    """A sort key by which "Team 2" comes before "Team 12", and a team without a name comes last."""
+    return not name, [word.plain for word in _words(name)]
+
+
 @text_cache(32_768)
 def _family_and_given(name: str) -> tuple[str, str]:
     first, *others = map(_words, re.split("[,，]", _ASIDE.sub(" ", name)))

@@ -76,9 +76,7 @@ async def test_a_field_that_the_classroom_refuses_is_asked_for_again_as_a_new_ac
     chatting.classroom.failures = [
         LmsError("INVALID_ARGUMENT", "INVALID_FIELD", "", {"grade.points": "must be 0 to 20, you sent 25."})
     ]
-    assert await chatting.say("/grade S1 25") == [
-        "grade.points: must be 0 to 20, you sent 25. How many points?"
-    ]
+    assert await chatting.say("/grade S1 25") == ["Points: must be 0 to 20, you sent 25. How many points?"]
     assert await chatting.say("18") == ["Done: grade S1 18 None"]
     await chatting.say("/grade S1 25")
     first, second = (request_id for request_id, _ in chatting.classroom.acts)

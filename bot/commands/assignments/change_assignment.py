@@ -362,9 +362,9 @@ async def send_change(chat: Chat, lms: LmsClient, change: str, argument: str) ->
             name: why.with_times(chat.calendar.absolute) if isinstance(why, LazyText) else why
             for name, why in error.violations.items()
         }
-        if not argument:
-            raise BadArguments({_OPTION_OF.get(name, name): why for name, why in reasons.items()}) from error
-        raise BadArgument(argument, "\n".join(f"{name}: {why}" for name, why in reasons.items())) from error
+        refused = BadArguments({_OPTION_OF.get(name, name): why for name, why in reasons.items()})
+        refused.labels = {setting.name: setting.label for setting in ASSIGNMENT_SETTINGS}
+        raise (BadArgument(argument, refused.explanation()) if argument else refused) from error
 
 
 def _changed(

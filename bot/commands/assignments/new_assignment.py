@@ -344,7 +344,9 @@ def _require_consistent(chat: Chat, values: NewAssignmentArgs, *, has_penalty: b
     for_handing_in = [name for name in ("cutoff", "attempts", "late", "best") if values[name]]
     if values["paper"] and (for_handing_in or values["latedays"] is not None) and not wrong:
         why = _("is not possible for an exam on paper, because nothing is handed in")
-        raise BadValue(f"{next(iter(for_handing_in), 'latedays')}: {why}")
+        name = next(iter(for_handing_in), "latedays")
+        label = next(setting.label for setting in ASSIGNMENT_SETTINGS if setting.name == name)
+        raise BadValue(f"{label}: {why}")
     if values["rubric"] and (total := sum(line.points for line in values["rubric"])) != values["points"]:
         wrong["rubric"] = _(
             "must add up to {points} points, you sent {total}", points=values["points"], total=total

@@ -88,7 +88,7 @@ async def handle_line(chat: Chat, work: Work, line: TypedLine) -> Outcome | Repl
     except LmsError as error:
         if not error.violations:
             raise
-        return unapplied_lines.refusal(error.message, work, shown)
+        return unapplied_lines.refusal(error.explanation(), work, shown)
 
 
 @dataclass(frozen=True, slots=True)

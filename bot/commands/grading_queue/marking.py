@@ -29,6 +29,7 @@ from bot.content.files.previews import by_path, own_work_in
 from bot.content.files.stored_content import stored_content
 from bot.core import phrases
 from bot.core.bad_values import BadFiles, BadValue
+from bot.core.errors import LmsError, labelled
 from bot.core.i18n import _
 from bot.replies.mark_lines import amounts
 
@@ -81,15 +82,27 @@ async def adjust_points(chat: Chat, work: Work, request: AdjustPoints) -> Outcom
         if points < 0:
             raise BadValue(_("Type the points as a number, such as 7.5."))
         score = {"criterion": request.part, "points": points // 100, "hundredths": points % 100}
-        return same_work(await chat.lms.claim(chat.request_id, work.key, score=score), work)
+        with labelled(points=request.part):
+            return same_work(await chat.lms.claim(chat.request_id, work.key, score=score), work)
+    offset = 0
     if request.is_total:
         piece = await current_piece(chat, work)
-        points += piece.adjustment - piece.earned
+        offset = piece.adjustment - piece.earned
     elif request.is_beside_parts and not work.part:
-        points += (await current_piece(chat, work)).in_parts
-    piece = await chat.lms.claim(
-        chat.request_id, work.key, adjustment=points, beside_criteria=request.is_beside_parts
-    )
+        offset = (await current_piece(chat, work)).in_parts
+    try:
+        piece = await chat.lms.claim(
+            chat.request_id, work.key, adjustment=points + offset, beside_criteria=request.is_beside_parts
+        )
+    except LmsError as error:
+        if "adjustment" not in error.violations:
+            raise
+        # The nodes name the limits of their adjustment, which is not the number that was typed.
+        field = _("Points") if request.is_total else _("Adjustment")
+        typed = ("-" if points < 0 else "") + phrases.format_points(abs(points))
+        if points + offset > 0:
+            raise BadValue(_("{field}: {points} is too high.", field=field, points=typed)) from error
+        raise BadValue(_("{field}: {points} is too low.", field=field, points=typed)) from error
     return same_work(piece, work)
 
 
@@ -99,7 +112,10 @@ async def set_feedback(chat: Chat, work: Work, request: SetFeedback) -> Outcome:
         piece = await current_piece(chat, work)
         is_seen = bare(piece.own_feedback) in map(bare, (request.words, *request.replaces))
         shown = piece.effects_digest if is_seen else 0
-    piece = await chat.lms.claim(chat.request_id, work.key, own_feedback=request.words, shown_digest=shown)
+    with labelled(own_feedback=_("Feedback")):
+        piece = await chat.lms.claim(
+            chat.request_id, work.key, own_feedback=request.words, shown_digest=shown
+        )
     return same_work(piece, work)
 
 

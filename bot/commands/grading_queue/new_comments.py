@@ -1,6 +1,7 @@
 """Adds a comment to those of the assignment, or changes one in all grades."""
 
 from collections.abc import Sequence
+from contextlib import AbstractContextManager
 from dataclasses import replace
 
 from bot.chat import Chat
@@ -13,6 +14,7 @@ from bot.commands.grading_queue.work import Work, current_piece
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.dialogs.cards import EFFECTS_SHOWN
+from bot.core.errors import labelled
 from bot.core.i18n import _, ngettext
 from bot.core.previews.effects import (
     EffectsChanged,
@@ -32,7 +34,8 @@ async def write(chat: Chat, work: Work, new: WriteComment) -> Outcome:
         raise BadValue(_("Something has changed meanwhile, so nothing was saved."))
     saved = _with_other_points(comment, known)
     if saved is None or only_here:
-        piece = await lms.put_mark(request_id, work.key, "", comment, new.places, only_here=only_here)
+        with _labelled(new.wording):
+            piece = await lms.put_mark(request_id, work.key, "", comment, new.places, only_here=only_here)
         if saved and any(each.id == saved.id for each in piece.marks):
             piece = await lms.claim(f"{request_id}-saved", work.key, remove=saved.id)
         return same_work(piece, work)
@@ -50,7 +53,13 @@ async def reword_comment(chat: Chat, work: Work, request: RewordComment) -> Outc
     for old in await chat.lms.get_all(Comment, assignment_id=work.assignment.id):
         if old.id == request.id and replace(Wording.of(old), words=new.text) == request.wording:
             new = replace(new, deductions=old.deductions, bonuses=old.bonuses)
-    return await _change(chat, work, CommentChange(request.id, new))
+    with _labelled(request.wording):
+        return await _change(chat, work, CommentChange(request.id, new))
+
+
+def _labelled(wording: Wording) -> AbstractContextManager[None]:
+    points = wording.criterion or _("Points")
+    return labelled(text=_("Comment"), deductions=points, bonuses=points)
 
 
 async def delete_comment(chat: Chat, work: Work, request: DeleteComment) -> Outcome:

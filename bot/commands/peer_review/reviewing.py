@@ -4,6 +4,7 @@ from dataclasses import replace
 from typing import TypedDict
 
 from bot import arguments
+from bot.arguments.assignment_rules import rubric_fact
 from bot.chat import Chat
 from bot.client import Assignment, NewReviewClaim, PeerReview
 from bot.commands.assignments.assignments import ASSIGNMENT
@@ -100,10 +101,9 @@ async def _work_card(chat: Chat, review_id: str, file_number: int | None) -> Rep
         files, buttons = [await download_file(chat, review.id, review.files[file_number - 1])], list[Button]()
     else:
         files, buttons = await files_or_buttons(chat, "review", review.id, review.id, review.files)
-    rubric = ", ".join(f"{line.criterion} {line.points}" for line in assignment.rules.rubric)
     return card(
         headline,
-        facts((_("Author"), ", ".join(review.author_names)), (_("Rubric"), rubric)),
+        facts((_("Author"), ", ".join(review.author_names)), rubric_fact(assignment.rules)),
         *([quote(review.text)] if review.text else []),
         Attached([phrases.file_line(file.name, file.size) for file in files]),
         buttons=[button(_("Write the review"), "writereview", review.id).primary, *buttons],

@@ -24,7 +24,7 @@ from bot.core.messages import Button, Reply
 from bot.core.richtext import Content, bold, lines, quote
 from bot.replies import PAGE, button, card, paginate
 from bot.replies.student_actions import message_buttons
-from documents.language.name_order import name_list
+from documents.language.name_order import by_team_name, name_list
 
 NAMES_SHOWN = 30
 """The button for a new column proposes so many points."""
@@ -113,7 +113,7 @@ async def show_ratings(chat: Chat, values: RatingsArgs) -> Reply:
 
 
 def disputed_first(ratings: TeamRatings) -> list[RatedTeam]:
-    return sorted(ratings.teams, key=lambda team: not _disagrees(team))
+    return sorted(ratings.teams, key=lambda team: (not _disagrees(team), by_team_name(team.name)))
 
 
 def next_steps(chat: Chat, ratings: TeamRatings) -> list[Button]:

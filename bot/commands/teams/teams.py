@@ -62,7 +62,7 @@ from bot.core.previews.effects import with_digest
 from bot.core.richtext import Content
 from bot.replies import NAME_SEARCH, PAGE, button, card, read_page, saved_card, searched
 from bot.replies.notified import students_notified
-from documents.language.name_order import by_family_name, name_list
+from documents.language.name_order import by_family_name, by_team_name, name_list
 from documents.language.name_search import fit
 from protos.limits import (
     DISPLAY_NAME_CHARACTERS_MAX,
@@ -152,7 +152,11 @@ async def teams_part(chat: Chat, assignment_id: str, words: str, part: ListSlice
     teams = await chat.lms.get_all(Team, assignment_id=assignment_id)
     found = sorted(
         (team for team in teams if _has_name(team, words)),
-        key=lambda team: (arguments.number_of(team.assignment_id), [*map(_by_name, _joined_by_name(team))]),
+        key=lambda team: (
+            arguments.number_of(team.assignment_id),
+            by_team_name(team.name),
+            [*map(_by_name, _joined_by_name(team))],
+        ),
     )
     return Window(tuple(found[part.skip : part.skip + part.size]), len(found))
 

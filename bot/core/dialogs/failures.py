@@ -14,7 +14,7 @@ from bot.core.dialogs.dialog_replies import Advance, DialogReplies
 from bot.core.dialogs.forms import rejected_fields
 from bot.core.drafts.drafts import Drafts
 from bot.core.errors import LmsError, NotSignedIn
-from bot.core.i18n import N_, AnyText, LazyText, _, duration
+from bot.core.i18n import N_, AnyText, _, duration
 from bot.core.messages import Button, Frontend, Role
 from bot.core.registry import Registry
 from bot.core.sentences import joined
@@ -176,11 +176,8 @@ class Failures:
 
     async def _report_fields(self, command: Command, dialog: Dialog, error: LmsError) -> None:
         """Ask again for the first invalid argument."""
-        sentences = [why for why in error.violations.values() if why == error.message or _names_a_file(why)]
-        reasons = []
-        for field, why in error.violations.items():
-            reasons.append(why if why in sentences else joined((field, why), ": "))
-        reason = joined(reasons, "\n")
+        error.labels = {arg.name: arg.label for arg in command.args if arg.label} | error.labels
+        reason = error.explanation()
         invalid = rejected_fields(command, error.violations)
         for each, why in invalid:
             self._replies.forms.reject(each, dialog.words.get(each.name), why)
@@ -189,7 +186,8 @@ class Failures:
             await self._replies.refuse_input(command, dialog, reason)
         elif isinstance(arg, FilesArg):
             dialog = steps.without_files(dialog)
-            await self._asking.ask_for_files(command, dialog, reason, repeats_question=not sentences)
+            has_sentence = any(map(error.is_sentence, error.violations.values()))
+            await self._asking.ask_for_files(command, dialog, reason, repeats_question=not has_sentence)
         elif steps.use_unformatted(arg, self._secrets):
             await self._advance(steps.new_request(dialog))
         else:
@@ -211,11 +209,6 @@ def _try_again(error: LmsError) -> str:
     if error.retry_after > 0:
         return _("{refusal}; try again in {span}.", refusal=message, span=duration(error.retry_after))
     return _("{refusal}; try again later.", refusal=message)
-
-
-def _names_a_file(why: AnyText) -> bool:
-    """Errors in the content of a file are sentences that say what to send instead."""
-    return isinstance(why, LazyText) and why.message.startswith("{file}")
 
 
 def log_reference(dialog: Dialog) -> str:

@@ -8,15 +8,18 @@ from bot.core.call_options import PressTimes, sharing_reads
 from bot.core.chat_state import using_locale
 from bot.core.declarations.actions import Action, ActionRefused
 from bot.core.dialogs.cards import Cards
-from bot.core.errors import LmsError
+from bot.core.errors import LmsError, labelled
+from bot.core.i18n import N_
 from bot.core.messages import Reply
 from bot.core.previews.effects import EffectsChanged
 from bot.core.previews.write_reports import collecting_writes
-from bot.core.richtext import Text, lines, plain
+from bot.core.richtext import Text, plain
 from bot.core.turn.conversation import ChatConversation
 from bot.core.turn.undoing import note_change
 
 _UNDECIDED = frozenset({"UNAUTHENTICATED", "UNAVAILABLE", "UNKNOWN", "INTERNAL"})
+_TYPED_FIELDS = {"title": N_("Title"), "text": N_("Text"), "points": N_("Points"), "feedback": N_("Feedback")}
+"""The labels of the fields that many screens have. An action can name them more exactly."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,7 +73,8 @@ async def run_action(chat: ChatConversation, call: ActionCall) -> ActionOutcome:
 
 async def _outcome(chat: ChatConversation, call: ActionCall) -> ActionOutcome:
     try:
-        result = await call.action.perform(chat, call.request)
+        with labelled(**_TYPED_FIELDS):
+            result = await call.action.perform(chat, call.request)
     except EffectsChanged as changed:
         question = Cards(chat, {}).question_about(changed.preview)
         return ActionOutcome(Reply(question), effects=changed.preview.digest_anyway)
@@ -84,8 +88,7 @@ async def _outcome(chat: ChatConversation, call: ActionCall) -> ActionOutcome:
         is_busy = error.code == "RESOURCE_EXHAUSTED" and error.retry_after and may_repeat
         if error.code in _UNDECIDED or is_busy or not str(error):
             raise
-        fields = [f"{name}: {why}" for name, why in error.violations.items() if why != error.message]
-        return ActionOutcome(Reply(lines(*fields or [str(error.message)]), refused=True), error.reason)
+        return ActionOutcome(Reply(plain(error.explanation()), refused=True), error.reason)
     if call.action.writes:
         chat.outcome.saved_by.add(call.action.name)
     return ActionOutcome(Reply(Text(), result=result))

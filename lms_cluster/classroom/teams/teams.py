@@ -12,6 +12,7 @@ from zoneinfo import ZoneInfo
 
 from peewee import ModelSelect, fn
 
+from documents.language.name_order import by_team_name
 from documents.language.name_search import Fit
 from documents.language.person_names import people_called
 from lms_cluster.classroom import ids
@@ -463,7 +464,7 @@ def find_teams(search: Search) -> list[lms.Item]:
 
 
 def _window_by_name(query: ModelSelect[Team], search: Search, window: lms.Window) -> list[Team]:
-    """By assignment, and then by the first family name of those who have joined."""
+    """By assignment, by the team's name, and then by the first family name of those who have joined."""
     query = search.matching(query, Team.number)
     joined = TeamMember.select(TeamMember.team, TeamMember.student).where(
         TeamMember.joined & TeamMember.team.in_(query.select(Team.number))
@@ -472,9 +473,11 @@ def _window_by_name(query: ModelSelect[Team], search: Search, window: lms.Window
     first: dict[int, int] = defaultdict(lambda: len(places))
     for number, student in tuples(joined):
         first[number] = min(first[number], places.get(student, len(places)))
-    found = tuples(query.select(Team.assignment, Team.number))
+    found = tuples(query.select(Team.assignment, Team.name, Team.number))
     search.totals.append(len(found))
-    order = sorted((assignment, first[number], number) for assignment, number in found)
+    order = sorted(
+        (assignment, by_team_name(name), first[number], number) for assignment, name, number in found
+    )
     shown = [number for *_, number in order[window.skip : window.skip + search.limit]]
     return sorted(query.where(Team.number.in_(shown)), key=lambda team: shown.index(team.number))
 

@@ -107,6 +107,22 @@ async def test_teams_are_ordered_by_family_name(grace: Chat, chat: Chats) -> Non
         assert titles == ["Kim Abel and Kim Wu", "Kim Xu and Kim Young"]
 
 
+async def test_teams_with_names_are_ordered_by_them(grace: Chat, chat: Chats) -> None:
+    names = ("Abel", "Baker", "Cole", "Diaz", "Eze", "Fox")
+    rows = [RosterRow(username=name.lower(), display_name=f"Kim {name}", role="student") for name in names]
+    await (await chat("root")).lms.import_roster("more-students", rows)
+    table = "team,username\n" + "".join(
+        f"Team {number},{name.lower()}\n" for number, name in zip((12, 12, 2, 2, 8, 8), names, strict=True)
+    )
+    values = {"assignment": "A2", "teams": "", "file": (grace.attach("teams.csv", table.encode()),)}
+    shown = await grace.preview("setteams")(values)
+    await grace.run("setteams", assignment="A2", **{PREPARED: shown.prepared})
+    for values in ({}, {"assignment": "A2"}, {"search": "kim"}):
+        text = (await grace.run("teams", **values)).text
+        titles = [row.title for part in text.parts if isinstance(part, Listing) for row in part.rows]
+        assert titles == ["Team 2", "Team 8", "Team 12"]
+
+
 async def test_work_with_points_but_no_submission_is_not_missing(grace: Chat, chat: Chats) -> None:
     for student, points in (("ada", 8), ("linus", 0)):
         await grace.lms.put_grade(f"the-grade-of-{student}", f"A2 {student}", points, "", 0, release=True)

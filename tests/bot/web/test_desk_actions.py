@@ -298,3 +298,28 @@ async def test_typed_feedback_keeps_that_from_a_desk_until_its_card_has_shown_it
         await phone.say(f"feedback: {typed}")
         await desk.take("open_piece")
         assert desk.work["ownFeedback"] == stored
+
+
+async def test_a_refusal_names_the_field_as_the_desk_shows_it(room: Room) -> None:
+    course = Course(room.classroom.client)
+    rubric = (RubricLine(criterion="Part 1.a", points=8), RubricLine(criterion="proof", points=12))
+    await course.hand_in("ada", await course.assign(rubric=rubric), {}, "Herons fly.")
+    desk = await Desk.open(await room.open("grace"))
+    await desk.take("adjust_points", points=500, part="proof")
+    too_much = {"words": "Gap.", "points": -900, "criterion": "Part 1.a"}
+
+    refusals = [
+        await desk.take("adjust_points", points=900, part="Part 1.a"),
+        await desk.take("adjust_points", points=5000, isTotal=True),
+        await desk.take("adjust_points", points=-1450, isBesideParts=True),
+        await desk.take("write_comment", wording=too_much),
+        await desk.take("write_comment", wording={"words": "Long. " * 400, "points": 0}),
+    ]
+
+    assert [each["refusal"] for each in refusals] == [
+        "Part 1.a: must be 0 to 8, you sent 9",
+        "Points: 50 is too high.",
+        "Adjustment: -14.5 is too low.",
+        "Part 1.a: must be 0.01 to 8, you sent 9",
+        "Comment: must be at most 1,000 characters, you sent 2,400",
+    ]
