@@ -13,6 +13,7 @@ from bot.core.bad_values import BadValue
 from bot.core.blocks import When
 from bot.core.date_reader import BEGINNING_OF_DAY, END_OF_DAY, MORNING, read_moment, zone_name
 from bot.core.i18n import _, current_language, knows_browser_zone, ngettext, time_zone
+from bot.core.sentences import counting_down, joined
 
 _HALF_A_YEAR = timedelta(days=183)
 _NEAR = timedelta(days=150)
@@ -170,9 +171,9 @@ class Calendar:
         return _with_remarks(self.absolute(moment), self.time_left(moment), self._course_time(moment))
 
     def time_left(self, deadline: datetime) -> str:
-        """Like `relative`, but a deadline is ahead until its minute ends."""
+        """Like `relative`, but a deadline is ahead until its minute ends. A page counts it down."""
         is_this_minute = deadline.timestamp() // 60 == self.now().timestamp() // 60
-        return _ahead(0) if is_this_minute else self.relative(deadline)
+        return counting_down(_ahead(0) if is_this_minute else self.relative(deadline), deadline)
 
     def reread(self, words: str, shown: Callable[[datetime], str]) -> str:
         """Replaces each "2026-11-06 12:30 UTC" in a text of the nodes by `shown(time)`."""
@@ -202,7 +203,7 @@ class Calendar:
 
 
 def _with_remarks(text: str, *remarks: str) -> str:
-    return f"{text} ({'; '.join(filter(None, remarks))})" if any(remarks) else text
+    return joined((text, " (", joined(remarks, "; "), ")"), "") if any(remarks) else text
 
 
 def _ago(minutes: int) -> str:

@@ -8,6 +8,7 @@ import re
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, fields, is_dataclass, replace
+from datetime import datetime
 from enum import Enum
 from functools import cache
 from itertools import accumulate, chain, groupby, pairwise
@@ -15,7 +16,7 @@ from operator import attrgetter, is_
 from typing import Any, ClassVar
 
 from bot.core.i18n import AnyText
-from bot.core.sentences import CommandName, Sentence
+from bot.core.sentences import CommandName, Sentence, TimeLeft
 from documents.formulas import FORMULA
 from documents.text_files import without_control_characters as without_control_characters  # noqa: PLC0414
 
@@ -62,6 +63,8 @@ class Span:
     """Only a quote or code has marks."""
     is_command: bool = field(default=False, compare=False)
     """The text is a command that a sentence of the bot names. A page shows its title."""
+    deadline: datetime | None = field(default=None, compare=False)
+    """The text is the time until then. A page counts it down."""
 
     def part(self, start: int, end: int) -> Span:
         """The span with a piece of its text. A piece of a formula or a table is only text."""
@@ -158,15 +161,19 @@ def italic(text: AnyText) -> Text:
 
 
 def _spans(text: AnyText, style: Style) -> tuple[Span, ...]:
-    """Returns one span for each command that the text names, and one for the words between them."""
+    """Returns one span for each command or time left in the text, and one for the words between them."""
     words = str(text)
     if not isinstance(words, Sentence):
         return (Span(words, style),)
     spans = []
-    for is_command, parts in groupby(words.parts, lambda part: isinstance(part, CommandName)):
+    for (is_command, deadline), parts in groupby(words.parts, _beside_the_words):
         if run := "".join(parts):
-            spans.append(Span(run, style, is_command=is_command))
+            spans.append(Span(run, style, is_command=is_command, deadline=deadline))
     return tuple(spans)
+
+
+def _beside_the_words(part: str) -> tuple[bool, datetime | None]:
+    return isinstance(part, CommandName), part.deadline if isinstance(part, TimeLeft) else None
 
 
 def code(text: AnyText, language: str = "", *, marks: Marks = ()) -> Text:

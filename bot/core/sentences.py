@@ -7,6 +7,7 @@ users have written, because it can only be the value of a placeholder.
 
 import re
 from collections.abc import Iterable, Mapping
+from datetime import datetime
 from functools import cache
 from string import Formatter
 from typing import NamedTuple, Self
@@ -32,9 +33,17 @@ class CommandName(str):
         return self
 
 
+class TimeLeft(str):
+    """The time until a deadline, such as "in 4 minutes", which a page counts down."""
+
+    __slots__ = ("deadline",)
+
+    deadline: datetime
+
+
 class Sentence(str):
-    """A text with a `CommandName` among its parts, of which `richtext` makes spans. An f-string or a slice
-    of it is ordinary text."""
+    """A text with a `CommandName` or a `TimeLeft` among its parts, of which `richtext` makes spans. An
+    f-string or a slice of it is ordinary text."""
 
     __slots__ = ("parts",)
 
@@ -43,6 +52,9 @@ class Sentence(str):
     def __str__(self) -> Self:
         """Keeps the parts on the way through a LazyText or an exception."""
         return self
+
+
+_MORE_THAN_WORDS = frozenset({CommandName, TimeLeft, Sentence})
 
 
 class _Placeholder(NamedTuple):
@@ -70,7 +82,7 @@ def filled(template: str, values: Mapping[str, object]) -> str:
 
 
 def joined(texts: Iterable[object], separator: str) -> str:
-    """Joins texts like `str.join`, and keeps the commands that they name. Empty ones are left out."""
+    """Joins texts like `str.join`, and keeps their commands and times left. Empty ones are left out."""
     parts: list[str] = []
     for text in filter(None, map(str, texts)):
         if parts:
@@ -79,16 +91,21 @@ def joined(texts: Iterable[object], separator: str) -> str:
     return _sentence(parts)
 
 
+def counting_down(words: str, deadline: datetime) -> str:
+    """Returns the words as a text that keeps their deadline."""
+    part = TimeLeft(words)
+    part.deadline = deadline
+    return _sentence([part])
+
+
 def _sentence(parts: list[str]) -> str:
-    """Returns the parts as one text, which is a Sentence if it names a command."""
+    """Returns the parts as one text, which is a Sentence if it has a command or a time left."""
     text = "".join(parts)
-    if "/" not in text:
+    if _MORE_THAN_WORDS.isdisjoint(map(type, parts)):
         return text
     flat: list[str] = []
     for part in parts:
         flat += part.parts if isinstance(part, Sentence) else [part]
-    if not any(isinstance(part, CommandName) for part in flat):
-        return text
     sentence = Sentence(text)
     sentence.parts = tuple(flat)
     return sentence

@@ -34,6 +34,8 @@ def _span(span: Span) -> Json:
     shown: Json = {"text": span.text, "style": span.style.value, "detail": span.detail}
     if span.is_command:
         shown["commands"] = [span.text]
+    if span.deadline:
+        shown["deadline"] = as_json(span.deadline)
     formulas = typed_formulas(span.text) if span.style is Style.QUOTE else []
     if span.marks:
         shown["runs"] = [

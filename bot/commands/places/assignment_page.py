@@ -14,6 +14,7 @@ from bot.commands.routing import menu_button
 from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Role
+from bot.core.richtext import Text, plain
 from bot.replies import button
 
 
@@ -34,10 +35,10 @@ async def assignment_page(chat: Chat, request: PlaceRequest) -> PlaceView:
     return view
 
 
-def _facts(chat: Chat, assignment: Assignment) -> list[str]:
+def _facts(chat: Chat, assignment: Assignment) -> list[str | Text]:
     """The page shows all times in one zone, so they do not name it."""
     word = _("Takes place") if assignment.rules.on_paper else _("Due")
     due = replace(chat.calendar.when_due(assignment.due, word), zone="")
     has_ended = assignment.past_due or assignment.withdrawn or assignment.past_term
-    left = "" if has_ended else chat.calendar.time_left(assignment.due)
+    left = "" if has_ended else plain(chat.calendar.time_left(assignment.due))
     return [str(due), left, ngettext("{count} point", "{count} points", assignment.maximum / 100)]

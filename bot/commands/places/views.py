@@ -16,7 +16,7 @@ from bot.commands.materials.outline import Outline
 from bot.core.blocks import Badge, Blocks, Listing
 from bot.core.i18n import _
 from bot.core.messages import Button, Document, OutgoingFile, Reply, Role
-from bot.core.richtext import Content, lines
+from bot.core.richtext import Content, Text, lines
 from bot.core.turn.conversation import ChatConversation, past_term_reminder
 from bot.replies import PAGES_MAX, button
 from bot.replies.item_content import ItemContent
@@ -96,8 +96,8 @@ class PlaceView:
     parent: Button | None = None
     """Leads to the list that has this item."""
     badge: Badge | None = None
-    facts: Sequence[str] = ()
-    """A few words each, in one line below the title."""
+    facts: Sequence[str | Text] = ()
+    """A few words each, in one line below the title. Only in a Text does a time count down."""
     tabs: Sequence[ViewOption] = ()
     chips: Sequence[ViewOption] = ()
     empty: Empty | None = None

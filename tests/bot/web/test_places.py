@@ -292,7 +292,7 @@ async def test_an_assignment_of_a_past_term_does_not_count_down(room) -> None:
     grace = await room.open("grace")
     await set_assignment(grace)
     due, left, *_others = (await place(grace, "assignments", item="A1"))["facts"]
-    assert left.startswith("in ")
+    assert left[0]["text"].startswith("in ")
     await grace.say("/newterm Spring 2038-02-15 2037-09-14")
     await grace.press("Confirm")
     await grace.say("/term 1")

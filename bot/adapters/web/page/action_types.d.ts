@@ -1007,7 +1007,7 @@ export interface PlaceView {
   buttons: Button[];
   parent: Button | null;
   badge: Badge | null;
-  facts: string[];
+  facts: (string | Span[])[];
   tabs: ViewOption[];
   chips: ViewOption[];
   empty: Empty | null;

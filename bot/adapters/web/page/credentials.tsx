@@ -1,7 +1,7 @@
 // The forms that a password manager fills. They answer the questions of /login and /password in turn, so a
 // password takes the same way as a typed one, and is never part of a command.
 
-import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { chat, plainText } from "./chat";
 import { isTouch } from "./focus";
 import { outbox, press, sendCommand, sendPassword } from "./outbox";
@@ -88,6 +88,9 @@ export function SignIn({ controls }: { controls: Controls }) {
     // The visitor may have begun to type into the message box before this arrived.
     if (!isTouch() && document.activeElement === document.body) form.current?.querySelector("input")?.focus();
   }, []);
+  useEffect(() => {
+    form.current?.querySelector("[role=alert]")?.scrollIntoView({ block: "nearest" });
+  }, [error]);
   if (user || (hasMovedOn && !isRunning)) {
     const again = () => press("start");
     return (

@@ -4,7 +4,7 @@ import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { actions } from "./actions";
 import { chat, loadOlder } from "./chat";
-import { attempt, isStepOfSignIn } from "./credentials";
+import { attempt, hasSignIn, isStepOfSignIn } from "./credentials";
 import { icon } from "./icons";
 import { keepLastRead, storedLastRead } from "./last_read";
 import { SentMessage, UnsentMessage, Writing } from "./message";
@@ -36,6 +36,11 @@ function useArrivals(scrolling: Scrolling) {
     if (!added || added.task || outbox.state.items.length <= before.items.length) return;
     expectsReply.current = true;
     if (!added.pressedOn) scrolling.toEnd();
+  });
+  // The form for signing in shows a refusal itself, above the end of the list.
+  useChanges(attempt, () => {
+    const form = chat.state.messages.findLast(hasSignIn);
+    if (form && !attempt.state.isRunning && !chat.state.user) scrolling.show(form.id);
   });
   useChanges(actions, (before) => {
     const added = actions.state.items.at(-1);

@@ -6,6 +6,8 @@ export interface Span {
   detail: string;
   /** The commands in the text that are shown by their titles. */
   commands?: string[];
+  /** The text is the time until then, in milliseconds. */
+  deadline?: number;
   /** Of a quote with formulas: its text, cut so that every second piece is a formula. */
   pieces?: string[];
   /** Of a quote or code with marks: its marked and unmarked parts. */

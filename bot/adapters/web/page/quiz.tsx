@@ -5,6 +5,7 @@ import type { FieldAnswer } from "./action_types";
 import { act, actions } from "./actions";
 import { chat, serverNow } from "./chat";
 import { timesOfChange, usePassed } from "./deadlines";
+import { useHandingIn } from "./hand_in/progress";
 import { icon } from "./icons";
 import type { Button } from "./protocol";
 import { Countdown } from "./quiz_clock";
@@ -497,6 +498,7 @@ function HandIn({
   const answered = entries.length - unanswered.length;
   const unsaved = entries.filter(({ save }) => save && save.status !== "held" && (save.reason || outage()));
   const isSaving = entries.some(({ save }) => save);
+  const handingIn = useHandingIn(isUnderWay);
   const isOff = unsaved.length > 0 || isWanted || isUnderWay || answered === 0;
   useLayoutEffect(() => {
     if (!isWanted || (isSaving && unsaved.length === 0)) return;
@@ -549,7 +551,7 @@ function HandIn({
     );
   let sentence = _("After that you cannot change your answers.");
   if (unsaved.length > 0) sentence = _("You can hand in when all answers are saved.");
-  else if (isUnderWay) sentence = _("Handing in…");
+  else if (isUnderWay) sentence = handingIn;
   else if (isWanted) sentence = _("Waiting until your answers are saved…");
   else if (answered === 0) sentence = _("Answer at least one question before you hand in.");
   return (

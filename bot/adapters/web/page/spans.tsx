@@ -2,6 +2,8 @@
 
 import type { ComponentChildren } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import { Copyable } from "./components/copy";
+import { Countdown } from "./countdown";
 import type { Span } from "./protocol";
 import { _, commandTitle } from "./texts";
 import { directionOf, ExternalLink, Formula, Scroller } from "./viewer/parts";
@@ -153,14 +155,24 @@ function table([head, ...rows]: string[][]) {
   );
 }
 
-function inline({ text, style, detail, commands }: Span, scope: FormulaScope, onCommand?: OnCommand) {
+function inline(
+  { text, style, detail, commands, deadline }: Span,
+  scope: FormulaScope,
+  onCommand?: OnCommand,
+) {
+  const words = () =>
+    deadline ? <Countdown deadline={deadline} written={text} /> : tappable(text, onCommand, commands);
   switch (style) {
     case "bold":
-      return <strong>{tappable(text, onCommand, commands)}</strong>;
+      return <strong>{words()}</strong>;
     case "italic":
-      return <em>{tappable(text, onCommand, commands)}</em>;
+      return <em>{words()}</em>;
     case "code":
-      return <code>{/^https?:\/\/\S+$/.test(text) ? tappable(text) : text}</code>;
+      return /^https?:\/\/\S+$/.test(text) ? (
+        <Copyable text={text}>{tappable(text)}</Copyable>
+      ) : (
+        <code>{text}</code>
+      );
     case "spoiler":
       return <Spoiler key={text} text={text} />;
     case "formula":
@@ -169,7 +181,7 @@ function inline({ text, style, detail, commands }: Span, scope: FormulaScope, on
       if (text === ` (${detail})`) return tappable(text);
       return <ExternalLink address={detail}>{text}</ExternalLink>;
     default:
-      return tappable(text, onCommand, commands);
+      return words();
   }
 }
 

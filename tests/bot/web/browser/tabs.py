@@ -37,7 +37,7 @@ _RUN_AXE = """async (options) =>
     ({id, nodes}) => nodes.map((node) => `${id}: ${node.html.slice(0, 200)} ${node.failureSummary}`))"""
 _TOO_WIDE = """() => [document.documentElement, document.body, ...document.querySelectorAll(
     "#place, .task-step, " +
-    "#history, #overview, .bar, .header, .composer, .side, .desk, .desk-card-body, dialog")]
+    "#history, #overview, .bar, .header, .composer, .side, .desk, .desk-marks, .desk-grade, dialog")]
     .filter((each) => each.scrollWidth > each.clientWidth + 1).map((each) => each.cloneNode().outerHTML)"""
 
 

@@ -46,8 +46,8 @@ export function PageHeader({
       </div>
       {shownFacts.length > 0 && (
         <p class="page-facts">
-          {shownFacts.map((each) => (
-            <bdi key={each}>{each}</bdi>
+          {shownFacts.map((each, at) => (
+            <bdi key={typeof each === "string" ? each : at}>{each}</bdi>
           ))}
         </p>
       )}

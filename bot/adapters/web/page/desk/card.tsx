@@ -52,11 +52,14 @@ export function Card({
   work,
   comments,
   onShow,
+  children,
 }: {
   desk: Desk;
   work: DeskWork;
   comments: Numbered[];
   onShow: OnShow;
+  /** They stand above the comments. */
+  children: ComponentChildren;
 }) {
   const disputed = work.regrade?.messages.map(({ markId }) => markId) ?? [];
   const hasPartFields =
@@ -66,78 +69,90 @@ export function Card({
   const isPricing = Boolean(typedAt(editing.state.key)?.points);
   return (
     <>
-      {work.regrade && <Request key={work.submission} regrade={work.regrade} />}
-      {work.earlier.length > 0 && (
-        <div class="desk-request desk-earlier">
-          <Spans key={work.canTakeOver} spans={work.earlier} />
-          {work.canTakeOver && (
-            <button type="button" class="button" aria-keyshortcuts="Alt+T" onClick={takeOver}>
-              {_("Take it over")}
-              {keyCap("Alt+T")}
-            </button>
-          )}
-        </div>
-      )}
-      <div>
-        <h2>{_("Comments")}</h2>
-        {comments.length === 0 && (
-          <p class="desk-hint">
-            {_("Click on the work to add a comment. To use it again, press its number.")}
-          </p>
+      <div class="desk-marks">
+        {children}
+        {work.regrade && <Request key={work.submission} regrade={work.regrade} />}
+        {work.earlier.length > 0 && (
+          <div class="desk-request desk-earlier">
+            <Spans key={work.canTakeOver} spans={work.earlier} />
+            {work.canTakeOver && (
+              <button type="button" class="button" aria-keyshortcuts="Alt+T" onClick={takeOver}>
+                {_("Take it over")}
+                {keyCap("Alt+T")}
+              </button>
+            )}
+          </div>
         )}
-        {groupsOf(desk, work, comments).map(({ title, part, rows }) => (
-          <div key={title}>
-            {title && <GroupTitle desk={desk} title={title} part={part} />}
-            <ul class="desk-comments" aria-label={[_("Comments"), title].filter(Boolean).join(": ")}>
-              {rows.map((each, at) => (
-                <CommentRow
-                  key={each.id || at}
-                  comment={part ? { ...each, price: shownChange(each.points) } : each}
-                  isDisputed={Boolean(each.id) && disputed.includes(each.id)}
-                  onShow={onShow}
-                />
-              ))}
-            </ul>
-          </div>
-        ))}
-        {unfinished.map((each) => (
-          <div class="desk-unfinished" key={each.key}>
-            <p>{_("Not added yet: {words}", { words: `${each.points ?? ""} ${each.words}`.trim() })}</p>
-            <div class="desk-links">
-              <button type="button" class="action" onClick={() => resumeComment(each)}>
-                {_("Edit")}
-              </button>
-              <button type="button" class="action" onClick={() => dropTyped(each)}>
-                {_("Discard")}
-              </button>
+        <div class="desk-heading">
+          <h2>{_("Comments")}</h2>
+          <button
+            type="button"
+            class="action desk-new"
+            aria-keyshortcuts="Alt+C"
+            onClick={() => beginComment(null)}
+          >
+            {icon("more")}
+            {_("New comment")}
+            {keyCap("Alt+C")}
+          </button>
+        </div>
+        <div>
+          {comments.length === 0 && (
+            <p class="desk-hint">
+              {_("Click on the work to add a comment. To use it again, press its number.")}
+            </p>
+          )}
+          {groupsOf(desk, work, comments).map(({ title, part, rows }) => (
+            <div key={title}>
+              {title && <GroupTitle desk={desk} title={title} part={part} />}
+              <ul class="desk-comments" aria-label={[_("Comments"), title].filter(Boolean).join(": ")}>
+                {rows.map((each, at) => (
+                  <CommentRow
+                    key={each.id || at}
+                    comment={part ? { ...each, price: shownChange(each.points) } : each}
+                    isDisputed={Boolean(each.id) && disputed.includes(each.id)}
+                    onShow={onShow}
+                  />
+                ))}
+              </ul>
             </div>
+          ))}
+          {unfinished.map((each) => (
+            <div class="desk-unfinished" key={each.key}>
+              <p>{_("Not added yet: {words}", { words: `${each.points ?? ""} ${each.words}`.trim() })}</p>
+              <div class="desk-links">
+                <button type="button" class="action" onClick={() => resumeComment(each)}>
+                  {_("Edit")}
+                </button>
+                <button type="button" class="action" onClick={() => dropTyped(each)}>
+                  {_("Discard")}
+                </button>
+              </div>
+            </div>
+          ))}
+        </div>
+      </div>
+      <div class="desk-grade">
+        {" "}
+        {hasPartFields && (
+          <div class="desk-points desk-rubric">
+            <PartFields desk={desk} work={work} />
           </div>
-        ))}
-        <button
-          type="button"
-          class="action desk-new"
-          aria-keyshortcuts="Alt+C"
-          onClick={() => beginComment(null)}
-        >
-          {icon("more")}
-          {_("New comment")}
-          {keyCap("Alt+C")}
-        </button>
+        )}
+        <div class="desk-points">
+          <Adjustment key={keyOf("adjustment")} work={work} hasParts={work.parts.length > 1 && !desk.part} />
+          <Field
+            name="total"
+            label={_("Points")}
+            shortcut="Alt+P"
+            stored={isPricing ? "" : shownPoints(work.earned)}
+            maximum={work.maximum}
+          />
+          {work.passPercent > 0 && <PassOrFail work={work} />}
+        </div>
+        <Field name="feedback" label={_("Feedback")} shortcut="Alt+F" stored={work.ownFeedback} />
+        {work.parts.length > 1 && !hasPartFields && <Parts desk={desk} work={work} />}
       </div>
-      <div class="desk-points">
-        {hasPartFields && <PartFields desk={desk} work={work} />}
-        <Adjustment key={keyOf("adjustment")} work={work} hasParts={work.parts.length > 1 && !desk.part} />
-        <Field
-          name="total"
-          label={_("Points")}
-          shortcut="Alt+P"
-          stored={isPricing ? "" : shownPoints(work.earned)}
-          maximum={work.maximum}
-        />
-        {work.passPercent > 0 && <PassOrFail work={work} />}
-      </div>
-      <Field name="feedback" label={_("Feedback")} shortcut="Alt+F" stored={work.ownFeedback} />
-      {work.parts.length > 1 && !hasPartFields && <Parts desk={desk} work={work} />}
     </>
   );
 }
@@ -299,7 +314,7 @@ function Parts({ desk, work }: { desk: Desk; work: DeskWork }) {
       name && <div>{content}</div>
     );
   return (
-    <div role="group" aria-labelledby="desk-parts">
+    <div class="desk-rubric" role="group" aria-labelledby="desk-parts" tabindex={isChoice ? undefined : 0}>
       <h2 id="desk-parts">{isChoice ? _("Grade by question") : _("Points")}</h2>
       <div class="desk-parts">
         {choice("", true, _("All parts"))}

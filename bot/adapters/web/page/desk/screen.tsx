@@ -386,19 +386,24 @@ function Piece({
           {icon("down")}
         </button>
         <div class="desk-card-body" key={piece}>
-          <Scroller key={JSON.stringify(desk.notes)} class="desk-notes" label={_("About this work")}>
-            <Spans spans={desk.notes} />
-          </Scroller>
-          {answers.length > 0 && (
-            <div class="desk-links" role="group" aria-label={_("Pages of the answers")}>
-              {answers.map((each) => (
-                <button type="button" class="action" onClick={() => viewer.current?.toPage(positionOf(each))}>
-                  {_("{name}, page {page}", { name: each.criterion, page: each.page })}
-                </button>
-              ))}
-            </div>
-          )}
-          <Card desk={desk} work={work} comments={comments} onShow={show} />
+          <Card desk={desk} work={work} comments={comments} onShow={show}>
+            <Scroller key={JSON.stringify(desk.notes)} class="desk-notes" label={_("About this work")}>
+              <Spans spans={desk.notes} />
+            </Scroller>
+            {answers.length > 0 && (
+              <div class="desk-links" role="group" aria-label={_("Pages of the answers")}>
+                {answers.map((each) => (
+                  <button
+                    type="button"
+                    class="action"
+                    onClick={() => viewer.current?.toPage(positionOf(each))}
+                  >
+                    {_("{name}, page {page}", { name: each.criterion, page: each.page })}
+                  </button>
+                ))}
+              </div>
+            )}
+          </Card>
         </div>
         <div class="desk-footer">
           <Outcome />

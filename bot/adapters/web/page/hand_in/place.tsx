@@ -19,6 +19,7 @@ import { messagesOf } from "../tasks/steps";
 import { _ } from "../texts";
 import { Arrangement, type Change } from "./arrangement";
 import { works } from "./begun";
+import { useHandingIn } from "./progress";
 import {
   addFiles,
   change,
@@ -245,8 +246,9 @@ function Form({
 
 function UnderWay({ work }: { work: Work }) {
   const { press, files } = work;
+  const handingIn = useHandingIn(Boolean(press?.postedMs));
   const noted = files.every(({ state }) => state.id)
-    ? _("Handing in…")
+    ? handingIn
     : _("Your work counts from your press, if the upload ends within five minutes.");
   const step = isStamped(work) ? noted : _("Noting the time…");
   const failed = hasFailedUpload(work) && _("Not handed in yet: a file could not be uploaded.");

@@ -273,6 +273,6 @@ function fail(work: Work, reason = "", card: WorkCard | null = null) {
 }
 
 function wait({ press }: Work, error?: RequestError) {
-  if (press) press.isWaiting = Boolean(error);
+  if (press) press.isWaiting = Boolean(error) && !(press.postedMs && error?.status === 503);
   works.set({});
 }

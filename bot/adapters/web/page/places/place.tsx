@@ -17,6 +17,7 @@ import { CONTROLS } from "../overview";
 import type { Button } from "../protocol";
 import { buttonsIn, ReplyButton } from "../reply_button";
 import { loadPanel, openPanel, side } from "../side";
+import { Spans } from "../spans";
 import { useStore } from "../store";
 import { _ } from "../texts";
 import { zones } from "../times";
@@ -169,7 +170,7 @@ function Summary({ visit, view }: { visit: Visit; view: PlaceView }) {
         <PageHeader
           title={title}
           state={badge}
-          facts={facts}
+          facts={facts.map((each) => (typeof each === "string" ? each : <Spans spans={each} />))}
           parent={parent && { label: parent.label, onClick: () => go(linkOf(parent.data)?.address ?? "") }}
           primary={primary}
           secondary={others.slice(0, PLAIN_IN_SIGHT)}

@@ -5,6 +5,7 @@ import { useEffect, useState } from "preact/hooks";
 import type { PlaceView, ScoreField, TriedScores } from "../action_types";
 import { query } from "../actions";
 import { Blocks } from "../blocks";
+import { revealField } from "../field_in_view";
 import { CONTROLS } from "../overview";
 import { _ } from "../texts";
 
@@ -45,9 +46,7 @@ function Scores({ view }: { view: PlaceView }) {
     };
   }, [entered, view]);
   // The total must not cover the field in which the student types.
-  useEffect(() => {
-    document.querySelector(".tried-score input:focus")?.scrollIntoView({ block: "nearest" });
-  }, [tried]);
+  useEffect(revealField, [tried]);
 
   function row({ assignment, title, maximum, earned, error }: ScoreField) {
     const id = `try-${assignment}`;
