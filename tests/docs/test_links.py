@@ -10,8 +10,8 @@ from markdown_it import MarkdownIt
 
 from tests.docs.pages import DOCS, PAGES, ROOT, headings, with_contents
 
-_NOT_OURS = {"materials", "written_courses", "files", "build"}
-"""Folders with course materials, or with copies of the source."""
+_NOT_OURS = {"materials", "written_courses", "files", "build", "node_modules"}
+"""Folders with course materials, libraries, or copies of the source."""
 _HTML_LINK = re.compile(r'\b(?:href|src)="([^"]*)"')
 
 
