@@ -55,7 +55,7 @@ def publication_buttons(chat: Chat, item_id: str, state: PublicationState) -> li
     if state is PublicationState.PUBLISHED:
         return [unpublish_button(item_id)]
     if state is PublicationState.WITHDRAWN:
-        return [button(_("Restore"), "publish", item_id)]
+        return [button(_("Restore"), "publish", item_id).primary]
     if state is PublicationState.SCHEDULED:
         return [button(_("Publish now"), "publish", item_id), unpublish_button(item_id)]
     return [publish_button(item_id), *([withdraw_button(item_id)] if item_id[0] in _WITHDRAWING else [])]

@@ -3,7 +3,7 @@
 New work gets the group that fits, which a card shows before it is saved. If none does, the bot asks.
 """
 
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, TypedDict
 
@@ -50,8 +50,19 @@ class _NewWork(TypedDict):
     group: str | None
 
 
-def arg(propose: Propose, choices: Choices = choices_with_none) -> Callable[[Calendar], Arg]:
-    """The option for new work. Its field begins with the proposal, and a course without groups has none."""
+class _GroupOption(SkippableChoice):
+    def needs_field(self, choices: Sequence[Choice]) -> bool:
+        """In a course without groups, the field says where they are added."""
+        return len(choices) != 1 or not choices[0].value
+
+
+async def _choices_for_new_work(chat: Chat, values: object) -> list[Choice]:
+    choices = await choices_with_none(chat)
+    return choices if len(choices) > 1 else [Choice("", _("The course has no groups yet"))]
+
+
+def arg(propose: Propose, choices: Choices = _choices_for_new_work) -> Callable[[Calendar], Arg]:
+    """The option for new work. Its field begins with the proposal."""
 
     async def known(chat: Chat, values: object) -> str | None:
         return await propose(chat, values) or None
@@ -61,8 +72,8 @@ def arg(propose: Propose, choices: Choices = choices_with_none) -> Callable[[Cal
             return None
         return PartQuestion(which_group(values["title"] or ""), str, whole=True)
 
-    hint = N_("Empty: the group that fits its title.")
-    return GROUP.arg(SkippableChoice, choices=choices, known=known, parts=question, hint=hint)
+    hint = N_("Empty: the group that fits its title. Add groups in Weights.")
+    return GROUP.arg(_GroupOption, choices=choices, known=known, parts=question, hint=hint)
 
 
 def which_group(title: str) -> str:

@@ -19,7 +19,7 @@ from lms_cluster.errors import LmsError, lms_error
 from protos import lms_pb2 as lms
 from protos.limits import UNDO_DAYS
 from storage.state.connection import PARAMETER, CompiledStatement, insert_of
-from storage.state.models.undo import Reversal
+from storage.state.models.undo import ReplacedContent, Reversal
 from storage.state.sets import among, records
 
 ENTRIES_MAX = 100_000
@@ -28,9 +28,10 @@ LIFETIME_MS = UNDO_DAYS * DAY_MS
 
 
 _insert = CompiledStatement(insert_of(Reversal))
-_delete_expired = CompiledStatement(
-    Reversal.delete().where((Reversal.log_index <= PARAMETER) | (Reversal.time_ms <= PARAMETER))
-)
+_delete_expired = [
+    CompiledStatement(table.delete().where((table.log_index <= PARAMETER) | (table.time_ms <= PARAMETER)))
+    for table in (Reversal, ReplacedContent)
+]
 
 
 @dataclass(frozen=True, eq=False)
@@ -155,7 +156,8 @@ def store_reversal(command: str, request_id: str, changes: Sequence[Change], con
     """Returns its id. The log index alone could name another write after the restore of a backup."""
     undo_id = hashlib.sha256(f"{context.index} {request_id}".encode()).hexdigest()[:16]
     rows = [(kind.name, [(key, earlier[key], new[key]) for key in earlier]) for kind, earlier, new in changes]
-    _delete_expired.run(context.index - ENTRIES_MAX, context.now_ms - LIFETIME_MS)
+    for statement in _delete_expired:
+        statement.run(context.index - ENTRIES_MAX, context.now_ms - LIFETIME_MS)
     encoded = json.dumps(rows, separators=(",", ":"))
     _insert.run(context.index, undo_id, context.author.username, command, encoded, context.now_ms, False)
     return undo_id
@@ -175,6 +177,20 @@ def stored_changes(reversal: Reversal) -> list[Change]:
     ]
 
 
+def earlier_values[Key, Value](
+    kind: Restorable[Key, Value], undo_ids: Sequence[str], author: str
+) -> Mapping[Key, Value]:
+    """The values of one kind that the author's undo of these writes would restore."""
+    return {
+        key: value
+        for reversal in reversals_with(undo_ids)
+        if reversal.author == author and not reversal.is_undone
+        for change in stored_changes(reversal)
+        if change.kind is kind
+        for key, value in change.earlier.items()
+    }
+
+
 def _with_tuples(value: Any) -> Any:
     return tuple(map(_with_tuples, value)) if isinstance(value, list) else value
 
@@ -182,3 +198,4 @@ def _with_tuples(value: Any) -> Any:
 def forget_reversals() -> None:
     """For a command after which keys could name somebody else, or values must be gone."""
     Reversal.delete().execute()
+    ReplacedContent.delete().execute()

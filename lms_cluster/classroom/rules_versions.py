@@ -255,3 +255,7 @@ REOPENED_THREADS_VERSION: Final = 16
 """A class thread waits for staff again when its asker writes after their answer."""
 POSSIBLE_SCHEDULES_VERSION: Final = 16
 """No command lets an assignment be due before the time for which it, or its week, is scheduled."""
+REPLACED_FILES_VERSION: Final = 16
+"""An undo brings back the earlier content of a material, and the earlier files of an assignment."""
+RETURNING_WORK_VERSION: Final = 16
+"""An assignment that students have had is announced as open, and not as new, when it is published again."""

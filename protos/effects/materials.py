@@ -14,3 +14,5 @@ DESCRIBED = {
     "CURRENT_MATERIAL": "{material} has the file {file}.",
     "PUBLISHES_ITEM": "Students get “{text}”.",
 }
+RESTORED = {"RESTORES_MATERIAL": "“{text}” is as before, with the file {file}."}
+VALUES = {"material": "the material"}

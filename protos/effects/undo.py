@@ -29,6 +29,8 @@ RESTORED = {
     "REMOVES_CUTOFF": "{assignment} has no cut-off again.",
     "RESTORES_TITLE": "The title is “{value}” again.",
     "RESTORES_INSTRUCTIONS": "{assignment} has its earlier instructions again.",
+    "RESTORES_FILES": "{assignment} has its earlier files again.",
+    "REMOVES_FILES": "{assignment} has no files again.",
     "RESTORES_MAXIMUM": "The points for {assignment} go back to {value}.",
     "RESTORES_LATE_PENALTY": "The late penalty for {assignment} is as before.",
     "RESTORES_ATTEMPTS": "The number of attempts at {assignment} goes back to {value}.",

@@ -57,7 +57,7 @@ SIMILAR_WORDS = 2
 """The minimum number of shared words, if both texts have as many."""
 
 _ASSIGNMENT_ID = fixed_unicode.Pattern(r"\bA\d+\b")
-_SECTION_BORDER = "\n\n"
+SECTION_BORDER = "\n\n"
 _PARAGRAPH_BORDER = re.compile(r"\n[^\S\n]*(?:\n[^\S\n]*)+")
 _WORD = fixed_unicode.Pattern(r"\w+")
 
@@ -99,7 +99,7 @@ def add_passages(material: int, sections: Sequence[Section], *, all_scripts: boo
     """Store the text of a material as passages, index them, and return their number. The passages get
     consecutive numbers, on which the ranking in `lms_cluster.classroom.search.passages` relies."""
     rows = [(material, *passage) for passage in passages_of(sections, all_scripts=all_scripts)]
-    MaterialText.create(material=material, text=_SECTION_BORDER.join(section.text for section in sections))
+    MaterialText.create(material=material, text=SECTION_BORDER.join(section.text for section in sections))
     fields = Passage.material, Passage.place, Passage.heading, Passage.offset, Passage.text
     insert_rows(fields, rows)
     stored = Passage.select(Passage.number, Passage.heading, Passage.text).where(Passage.material == material)
@@ -114,7 +114,7 @@ def passages_of(sections: Sequence[Section], *, all_scripts: bool = True) -> Ite
     for section in sections:
         for offset, passage in split_passages(section.text, all_scripts=all_scripts):
             yield section.place, section.heading, start + offset, passage
-        start += len(section.text) + len(_SECTION_BORDER)
+        start += len(section.text) + len(SECTION_BORDER)
 
 
 def stored_passages(material: int) -> list[PassageRow]:

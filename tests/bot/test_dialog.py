@@ -141,16 +141,35 @@ async def test_it_expires_after_ten_minutes(chatting: Chatting) -> None:
     await chatting.say("not a number")
     chatting.now += 601
     (reply,) = await chatting.say("18")
-    assert "expired after ten minutes" in reply
+    assert "has expired" in reply
+    assert chatting.classroom.done == []
+
+
+async def test_a_card_can_be_read_for_hours(chatting: Chatting) -> None:
+    await chatting.sign_in("ada")
+    await chatting.say("/submit A1 essay")
+    chatting.now += 23 * 3600
+    assert await chatting.say("/help") == ["Done: help"]
+    await chatting.press("Confirm")
+    assert len(chatting.classroom.done) == 2
+
+
+async def test_an_old_card_takes_no_typed_yes_unseen_and_no_other_text(chatting: Chatting) -> None:
+    await chatting.sign_in("ada")
+    await chatting.say("/submit A1 essay")
+    chatting.now += 601
+    assert "Did you mean /submit?" in (await chatting.say("yes"))[0]
+    chatting.now += 601
+    assert "has expired" in (await chatting.say("something else"))[0]
     assert chatting.classroom.done == []
 
 
 async def test_whoever_confirms_too_late_is_told_so(chatting: Chatting) -> None:
     await chatting.sign_in("ada")
     await chatting.say("/submit A1 essay")
-    chatting.now += 601
+    chatting.now += 24 * 3600
     (reply,) = await chatting.press("Confirm")
-    assert "expired after ten minutes" in reply
+    assert "has expired" in reply
     assert chatting.classroom.done == []
     assert await chatting.press("Confirm") == [
         "This button no longer works. Use a newer message, or enter the command again."

@@ -50,7 +50,7 @@ async def test_a_password_that_comes_too_late_is_deleted_and_not_repeated(
     await chatting.say("/login ada")
     chatting.now += 601
     (reply,) = await chatting.say(password)
-    assert "expired after ten minutes" in reply
+    assert "has expired" in reply
     assert "passw0rd" not in reply
     assert chatting.place.deleted == ["message 2"]
     await chatting.say("an ordinary line")

@@ -13,7 +13,8 @@ REVERSIBLE = """
     add_reviewer import_roster
     announce change_assignment change_schedule correct_attendance count_attempt create_assignment enter_scores
     grade grade_piece grade_team grant_extension grant_extensions grant_late_days hide_grades import_grades
-    publish_material publish_week release schedule_announcement schedule_material set_course_details
+    publish_material publish_week release replace_material
+    schedule_announcement schedule_material set_course_details
     set_course_rules set_disabled set_extra_time set_final_grade set_forum_mode set_grade_weights
     set_publication set_section_due set_sections set_support_contact set_teams set_tutoring take_attendance
     withdraw_assignment withdraw_material

@@ -11,8 +11,9 @@ from lms_cluster.classroom.reversal import LIFETIME_MS
 from lms_cluster.classroom.rules_versions import UNDO_VERSION
 from lms_cluster.classroom.write_reports import restored_by
 from protos import lms_pb2 as lms
+from storage.state import blobs
 from storage.state.models.sections import FormerEnrolment
-from storage.state.models.undo import Reversal
+from storage.state.models.undo import ReplacedContent, Reversal
 from tests.lms_cluster.course import START_MS, Course, at, token
 from tests.undo.scenes import HOUR_MS
 
@@ -171,6 +172,27 @@ def test_an_erasure_deletes_the_stored_values(course: Course) -> None:
     assert refusal(course, written) == "UNDO_EXPIRED"
     with course.classroom.reading():
         assert not Reversal.select().exists()
+
+
+@pytest.mark.parametrize("end", ["expiry", "erasure"])
+def test_the_replaced_file_of_an_unpublished_material_goes_with_its_undo(course: Course, end: str) -> None:
+    files = [course.upload("grace", text, "notes.txt") for text in (b"Ann has failed.", b"Notes.")]
+    for file, id_ in zip(files, ("", "P1"), strict=True):
+        version = {"material": {"title": "Notes", "file": file}}
+        new = {"scheduled_id": id_, "unpublished": True, "version": version}
+        written = course.accepted("grace", schedule_material=new)
+    with course.classroom.reading():
+        assert blobs.unused_files() == []
+    if end == "expiry":
+        course.now_ms += LIFETIME_MS
+        extend(course, 900)
+    else:
+        erasure = course.get("root", lms.KIND_ERASURE, filter={"person": "ann"}).items[0].erasure
+        course.accepted("root", erase=erasure.request)
+    assert refusal(course, written) == "UNDO_EXPIRED"
+    with course.classroom.reading():
+        assert not ReplacedContent.select().exists()
+        assert not blobs.file_exists(files[0].sha256) or blobs.unused_files() == [files[0].sha256]
 
 
 def test_the_audit_log_has_the_write_and_its_undoing(course: Course) -> None:

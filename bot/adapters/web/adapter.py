@@ -59,7 +59,7 @@ from bot.core.phrases import shorten
 from bot.core.registry import Registry
 from bot.core.richtext import plain
 from bot.core.turn.conversation import ChatConversation
-from bot.core.turn.dialog_steps import source_messages, tag
+from bot.core.turn.dialog_steps import lasts_until, source_messages, tag
 from bot.state.attempts import NodeAttempts
 from bot.state.group_commit import without_sync
 from bot.state.history import Json, Message
@@ -373,7 +373,7 @@ class WebAdapter:
         left, now_open = before.dialog, after.dialog
         if left is None or (now_open and now_open.shown.card == left.shown.card):
             return
-        is_saved = turn.has_saved and not turn.waits and self.clock() < left.expires_at
+        is_saved = turn.has_saved and not turn.waits and self.clock() < lasts_until(left)
         if now_open.shown.form == left.shown.form if now_open else is_saved:
             self._change(chat, left.shown.card, forms.removed)
 

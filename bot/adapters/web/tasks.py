@@ -63,7 +63,7 @@ def open_prompt(registry: Registry, state: ChatState, now: float) -> Json | None
             "label": "",
         }
     command = registry.commands.get(dialog.command)
-    if command is None or now >= dialog.expires_at:
+    if command is None or now >= steps.lasts_until(dialog):
         return None
     asked = command.arg(dialog.asking)
     takes_files = asked.takes_content if asked else command.collects

@@ -101,8 +101,9 @@ async def preview_change(chat: Chat, values: ChangeAssignmentArgs) -> Card:
     files = await upload_files(chat, values["files"])
     field, changes = values["field"], _changes(values)
     is_attached = chat.began_plainly and not (field or values["nofiles"] or chat.incoming.form)
-    if files and (is_attached or changes.get("files") == ADD):
-        names = {file.name for file in files}
+    names = {file.name for file in files}
+    is_correction = names <= {file.name for file in assignment.rules.files} and not values["nofiles"]
+    if files and (is_attached or changes.get("files", ADD if is_correction else NEW) == ADD):
         files = (*(file for file in assignment.rules.files if file.name not in names), *files)
     if files and field not in {None, "files", "instructions"}:
         raise BadFiles(_("Only files and instructions can be changed with a file."))
@@ -194,6 +195,8 @@ async def _present(chat: Chat, values: ChangeAssignmentArgs) -> Present:
     if values["field"] == "rubric" and not (given or values["files"]):
         # In the whole form, it would be out of sight.
         return Present({"rubric": words["rubric"]}, {"rubric": words["rubric"]})
+    if values["field"] == "files" and rules.files and not given:
+        return Present({"files": words["files"], "nofiles": ""})
     if values["field"] == "ratings" and not (given or values["files"]):
         own = {name: words[name] for name in ("ratings", "ratingcriteria")}
         return Present(own, own)
@@ -273,7 +276,14 @@ def _group_option(calendar: Calendar) -> Arg:
         parts=_ask_for_value,
         replaced_by=_OPTIONS,
     ),
-    OptionalFiles("files", _SEND_FILES, unasked=True, asked_for=_files_question, label=N_("Files")),
+    OptionalFiles(
+        "files",
+        _SEND_FILES,
+        unasked=True,
+        asked_for=_files_question,
+        label=N_("Files"),
+        hint=N_("A file with the name of one of them replaces only that one."),
+    ),
     *ASSIGNMENT_SETTINGS.change_options(group=_group_option),
     replace(
         arguments.switch("nofiles", N_("Remove its files? Type yes."), N_("Remove its files")),

@@ -34,6 +34,8 @@ def published(event: Event, assignment: Assignment, calendar: Calendar) -> Notic
 @router.notification(Assignment, lms.EVENT_KIND_ASSIGNMENT_OPENED)
 def opened(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
     title = phrases.quoted(assignment.title)
+    if assignment.past_due:  # It was hidden meanwhile.
+        return _assignment(_("{assignment} is published again", assignment=title), assignment, calendar)
     if assignment.questions:
         return _quiz(_("Quiz {quiz} is open", quiz=title), assignment, calendar)
     headline = _("Assignment {assignment} is open", assignment=title)

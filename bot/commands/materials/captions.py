@@ -49,12 +49,20 @@ class Upload:
     """It is published with this week."""
     joined: Stored | None = None
     """The item that has the other file, and gets both."""
+    replaced: Stored | None = None
+    """The item that gets this content instead of its own."""
 
     @property
     def adds_captions(self) -> bool:
         return self.joined is not None and self.joined.content.file == self.content.file
 
+    @property
+    def changes_nothing(self) -> bool:
+        return self.replaced is not None and self.replaced.content == self.content
+
     async def save(self, chat: Chat, request_id: str) -> Receipt[Material] | Receipt[Scheduled]:
+        if self.replaced:
+            return await self._replace(self.replaced.item, chat, request_id)
         old = self.joined.item if self.joined else None
         scheduled_id = old.id if isinstance(old, Scheduled) else ""
         material_id = old.id if isinstance(old, Material) else ""
@@ -84,6 +92,19 @@ class Upload:
             )
         return await chat.lms.post(request_id, self.content)
 
+    async def _replace(
+        self, old: Material | Scheduled, chat: Chat, request_id: str
+    ) -> Receipt[Material] | Receipt[Scheduled]:
+        """The item keeps its state. One that is on hold becomes unpublished, because its time has passed."""
+        if isinstance(old, Material) or old.material_id:
+            material_id = old.id if isinstance(old, Material) else old.material_id
+            new = NewMaterialVersion(material_id=material_id, material=self.content)
+            return await chat.lms.post(request_id, new)
+        waiting = NewScheduledMaterial(material=self.content, scheduled_id=old.id, unpublished=True)
+        if old.at and not (old.awaits_week or old.stopped):
+            waiting = replace(waiting, at=old.at, unpublished=False)
+        return await chat.lms.post(request_id, waiting)
+
 
 def main_files[Named: (File, FileRef)](files: Sequence[Named]) -> list[Named]:
     """Leaves out the captions of the recordings among the files."""
@@ -97,9 +118,14 @@ def captions_among(files: Sequence[File], recording: File) -> File | None:
 
 
 async def stored_materials(chat: Chat, files: Sequence[File | FileRef]) -> list[Stored]:
-    """The published materials and then the scheduled ones, if any of the files could join one."""
+    """The `current_materials`, if any of the files could join one."""
     if not any(is_captions(file.name) or recording_type(file.name) for file in files):
         return []
+    return await current_materials(chat)
+
+
+async def current_materials(chat: Chat) -> list[Stored]:
+    """The published materials, and then the unpublished and the scheduled ones."""
     published = [
         Stored(each, content_of(each)) for each in await chat.lms.get_all(Material) if not each.withdrawn
     ]

@@ -5,6 +5,7 @@ from collections.abc import Sequence
 from contextlib import nullcontext
 from dataclasses import dataclass, replace
 from functools import partial
+from hashlib import sha256
 from typing import Any
 
 from bot import arguments
@@ -15,8 +16,6 @@ from bot.client import (
     ListSlice,
     LmsError,
     Material,
-    NewMaterial,
-    NewMaterialVersion,
     NewReading,
     PublicationState,
     Receipt,
@@ -40,6 +39,8 @@ from bot.commands.materials.replacement import (
     named_alike,
     only_adds_captions,
     planned_uploads,
+    replace_button,
+    replaced_hidden,
 )
 from bot.commands.materials.scheduled_cards import scheduled_card
 from bot.commands.materials.search import material_titled, result_card, search
@@ -76,7 +77,7 @@ from bot.replies import (
     upload_files,
 )
 from bot.replies.earlier_files import EARLIER, earlier_button, show_earlier
-from bot.replies.publication import hidden_until, publication_buttons
+from bot.replies.publication import hidden_until, may_publish, publication_buttons
 from bot.replies.spots import AT, Spot, page_at, with_spot
 from bot.settings.materials import MATERIAL_SETTINGS, Publication, content_of
 from documents.addresses import PHOTOS, recording_type
@@ -198,13 +199,14 @@ async def _open(chat: Chat, material_id: str, earlier: int | None, spot: Spot | 
         return (await _page(chat, material, display, pages, number, content.removed)).at("materials", address)
     shown = await display.show(pages[0] if pages else [])
     read = button(_("Read the text"), "materials", f"text={_page_read(chat, material.id)}", material.id)
+    is_withdrawn = material.state is PublicationState.WITHDRAWN
     reply = card(
         content.title,
         *content.details,
         *content.removed,
         in_panel(*shown.lines),
         buttons=[
-            *([read.primary] if material.text and not opens_as_text else []),
+            *([read if is_withdrawn else read.primary] if material.text and not opens_as_text else []),
             *shown.links,
             *content.actions,
             menu_button("materials"),
@@ -239,12 +241,18 @@ async def material_content(chat: Chat, material: Material) -> MaterialContent:
         removed,
         actions=[
             *_preview_button(material, removed),
+            *_changing_buttons(chat, material),
             *earlier_button("materials", material),
-            *publication_buttons(chat, material.id, material.state),
         ],
         captions_actions=_captions_buttons(chat.role, material),
         document=material_document(material),
     )
+
+
+def _changing_buttons(chat: Chat, material: Material) -> list[Button]:
+    can_replace = may_publish(chat, material.id) and material.state is not PublicationState.WITHDRAWN
+    replacing = [replace_button(material.id)] if can_replace else []
+    return [*replacing, *publication_buttons(chat, material.id, material.state)]
 
 
 def _captions_buttons(role: Role, material: Material) -> list[Button]:
@@ -313,7 +321,7 @@ async def _page(
         buttons=[
             *shown.links,
             *_preview_button(material, removed),
-            *publication_buttons(chat, material.id, material.state),
+            *_changing_buttons(chat, material),
             *earlier_button("materials", material),
         ],
         files=[replace(each, takes_caption=False) for each in shown.pictures],
@@ -361,9 +369,11 @@ class _Notification(DecidingArg):
 
 
 async def _known_notification(chat: Chat, values: UploadArgs) -> str | None:
-    """Nobody is asked whether to notify an empty class, or about captions."""
+    """Nobody is asked whether to notify an empty class, about captions, or about a hidden material."""
     if values["at"]:
         return None
+    if hidden := await replaced_hidden(chat, values):
+        return "no" if hidden.content.silent else "yes"  # for its publication
     if await only_adds_captions(chat, values):
         return "no"
     return (
@@ -455,31 +465,21 @@ async def upload(chat: Chat, values: UploadArgs) -> Reply:
         unused = unused_lines(files, [each.content for each in uploads])
         if len(uploads) > 1:
             return await _upload_several(patient.sent_together(files), uploads, values, unused)
-        return await _upload_one(patient, uploads[0], values, unused)
+        return await _upload_one(patient, uploads[0], unused)
 
 
-async def _upload_one(chat: Chat, planned: Upload, values: UploadArgs, unused: Sequence[str]) -> Reply:
-    new = planned.content
-    notes = list(unused)
-    receipt: Receipt[Any]
-    if values["replaces"]:
-        if not new.captions and (await chat.lms.get(Material, values["replaces"])).captions:
-            notes.append(_("The old captions are under “Earlier files”. Add them again if they still fit."))
-        receipt = await chat.lms.post(
-            chat.request_id, NewMaterialVersion(material_id=values["replaces"], material=new)
-        )
-    else:
-        receipt = await planned.save(chat, chat.request_id)
-    notes[:0] = receipt.notes
+async def _upload_one(chat: Chat, planned: Upload, unused: Sequence[str]) -> Reply:
+    receipt: Receipt[Any] = await planned.save(chat, chat.request_id)
+    notes = [*receipt.notes, *unused, *_lost_captions(planned)]
     if isinstance(receipt.item, Scheduled):
-        return await _scheduled(chat, new, receipt, notes)
+        return await _scheduled(chat, planned, receipt, notes)
     material = receipt.item
     if material.withdrawn:  # Only a read says whether it is unpublished or scheduled.
         material = await unless_failed(chat.lms.get(Material, material.id)) or material
     removed = await _hidden_part_lines(chat, material)
     return saved_card(
         receipt,
-        _upload_headline(material, planned, replaces=bool(values["replaces"])),
+        _upload_headline(material, planned),
         *_details(chat, material),
         *removed,
         *notes,
@@ -494,12 +494,22 @@ async def _upload_one(chat: Chat, planned: Upload, values: UploadArgs, unused: S
     )
 
 
+def _lost_captions(planned: Upload) -> list[str]:
+    old = planned.replaced
+    if not (old and old.content.captions) or planned.content.captions:
+        return []
+    if isinstance(old.item, Scheduled):
+        return [_("The old captions are removed. Add them again if they still fit.")]
+    return [_("The old captions are under “Earlier files”. Add them again if they still fit.")]
+
+
 async def _upload_several(
     chat: Chat, uploads: Sequence[Upload], values: UploadArgs, unused: Sequence[str]
 ) -> Reply:
     with several_writes(chat.options.consent):
         await _report_effects(chat, uploads)
-    receipt, rows = await save_all(chat, uploads)
+    saved = [await save_one_of_several(chat, planned) for planned in uploads]
+    receipt, rows = saved[-1][0], [row for _receipt, row in saved]
     at = values["at"]
     if all(each.adds_captions for each in uploads):
         headline = _("Added captions to these recordings")
@@ -512,15 +522,13 @@ async def _upload_several(
     )
 
 
-async def save_all(chat: Chat, uploads: Sequence[Upload]) -> tuple[Receipt[Any], list[Row]]:
-    """Returns the last receipt, and a row for each material."""
-    rows = []
-    for number, planned in enumerate(uploads):
-        new, notes = planned.content, captions_lines(planned.content)
-        receipt = await planned.save(chat, f"{chat.request_id}-{number}")
-        removed = await removed_from_stored(chat, receipt.item.id, new.file)
-        rows.append(Row(new.title, [*removed, *receipt.notes, *notes, *unread_file_lines(receipt)]))
-    return receipt, rows
+async def save_one_of_several(chat: Chat, planned: Upload) -> tuple[Receipt[Any], Row]:
+    """The request id follows from the files, because a retry can leave out those that are saved."""
+    new, notes = planned.content, [*captions_lines(planned.content), *_lost_captions(planned)]
+    key = sha256(repr((new.file, new.captions, planned.joined and planned.joined.item.id)).encode())
+    receipt = await planned.save(chat, f"{chat.request_id}-{key.hexdigest()[:8]}")
+    removed = await removed_from_stored(chat, receipt.item.id, new.file)
+    return receipt, Row(new.title, [*removed, *receipt.notes, *notes, *unread_file_lines(receipt)])
 
 
 async def guessed_encodings(chat: Chat, files: Sequence[FileRef]) -> list[str]:
@@ -534,9 +542,8 @@ async def guessed_encodings(chat: Chat, files: Sequence[FileRef]) -> list[str]:
     return found
 
 
-async def _scheduled(
-    chat: Chat, new: NewMaterial, receipt: Receipt[Scheduled], notes: Sequence[str]
-) -> Reply:
+async def _scheduled(chat: Chat, planned: Upload, receipt: Receipt[Scheduled], notes: Sequence[str]) -> Reply:
+    new = planned.content
     lacks_text = receipt.without_text and not (new.captions or is_captions(new.file.name))
     return scheduled_card(
         chat,
@@ -545,6 +552,7 @@ async def _scheduled(
         *await removed_from_stored(chat, receipt.item.id, new.file),
         *notes,
         *unread_file_lines(receipt),
+        is_replaced=planned.replaced is not None,
     )
 
 
@@ -574,8 +582,9 @@ def unread_file_lines(receipt: Receipt[Any]) -> list[str]:
     return [headline, *shown, *phrases.and_more(receipt.skipped_count - len(shown))]
 
 
-def _upload_headline(material: Material, planned: Upload, *, replaces: bool) -> str:
+def _upload_headline(material: Material, planned: Upload) -> str:
     item, silent = phrases.item_label(material.id, material.title), planned.content.silent
+    replaces = planned.replaced is not None
     if planned.adds_captions:
         return _("Added captions to {item}", item=item)
     if replaces and silent:

@@ -175,6 +175,19 @@ async def set_week_title(chat: Chat, week: int, title: str) -> None:
     await chat.lms.post(chat.request_id, NewWeekChange(week_id=week_id(week), title=title))
 
 
+async def add_week(chat: Chat, title: str) -> int:
+    """Returns its number. Raises BadValue if another week has this title."""
+    outline = await read_outline(chat)
+    week = outline.number_for(title)
+    is_used = any(each.name == title for each in outline.weeks)
+    # A retry finds its own week, and gets the outcome of the write that has added it.
+    if not is_used or any(each.title == title for each in await chat.lms.get_all(Week)):
+        receipt = await chat.lms.post(chat.request_id, NewWeekChange(week_id=week_id(week), title=title))
+        if not receipt.report.unchanged:
+            return week
+    raise BadValue(_("There is already a week “{title}”. Choose another title.", title=title))
+
+
 def _with_scheduled(
     chat: Chat, materials: Sequence[Material], scheduled: Sequence[Scheduled]
 ) -> list[Material]:

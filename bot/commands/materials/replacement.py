@@ -7,7 +7,7 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import File, Material, NewMaterial, PublicationState
+from bot.client import File, Material, NewMaterial, PublicationState, Scheduled
 from bot.commands.materials.captions import (
     Stored,
     Upload,
@@ -20,9 +20,11 @@ from bot.commands.materials.captions import (
 )
 from bot.content.files.caption_names import distance, is_captions
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.declarations.args import Choice, Option, PartQuestion
 from bot.core.i18n import N_, _
-from bot.core.messages import FileRef
+from bot.core.messages import Button, FileRef
+from bot.replies import button
 from bot.settings.materials import MATERIAL_SETTINGS, Publication, content_of
 from documents.addresses import recording_type
 from documents.file_names import is_named_as_solution
@@ -40,30 +42,42 @@ class UploadArgs(TypedDict):
 
 async def planned_uploads(chat: Chat, files: Sequence[File], values: UploadArgs) -> list[Upload]:
     """A write for each material that the files make or join. Raises BadValue."""
-    contents = [await _content(chat, file, captions_among(files, file), values) for file in main_files(files)]
-    uploads = [Upload(content, values["at"]) for content in contents]
+    old = await _replaced(chat, values)
+    contents = [_content(file, captions_among(files, file), old, values) for file in main_files(files)]
+    if old and is_captions(contents[0].file.name) and _is_recording(old.content):
+        content = replace(contents[0], file=old.content.file, captions=contents[0].file)
+        return [Upload(content, joined=old, replaced=old)]
+    uploads = [Upload(content, values["at"], replaced=old) for content in contents]
     if values["replaces"] is None:
         return joined_with(await stored_materials(chat, files), uploads)
-    if is_captions(contents[0].file.name) and (recording := await _replaced_recording(chat, values)):
-        content = replace(contents[0], file=recording.content.file, captions=contents[0].file)
-        return [Upload(content, joined=recording)]
     return uploads
 
 
-async def _replaced_recording(chat: Chat, values: UploadArgs) -> Stored | None:
-    if not values["replaces"]:
+async def _replaced(chat: Chat, values: UploadArgs) -> Stored | None:
+    """Raises BadValue."""
+    if not (item_id := values["replaces"]):
         return None
-    old = await chat.lms.get(Material, values["replaces"])
-    return Stored(old, content_of(old)) if _is_recording(old) else None
+    if item_id.startswith("M"):
+        material = await chat.lms.get(Material, item_id)
+        return Stored(material, content_of(material))
+    waiting = await chat.lms.get(Scheduled, item_id)
+    if waiting.material is None:
+        raise BadValue(_("Only a material has a file to replace."))
+    return Stored(waiting, waiting.material)
 
 
-def _is_recording(material: Material) -> bool:
+async def _replaces_recording(chat: Chat, values: UploadArgs) -> bool:
+    old = await _replaced(chat, values)
+    return old is not None and _is_recording(old.content)
+
+
+def _is_recording(material: Material | NewMaterial) -> bool:
     return bool(material.file and recording_type(material.file.name))
 
 
 async def doubts_about_replacement(chat: Chat, file: FileRef, values: UploadArgs) -> list[str]:
     """Teams also offers its transcript as a Word file, which somebody may send as captions."""
-    if recording_type(file.name) or not await _replaced_recording(chat, values):
+    if recording_type(file.name) or not await _replaces_recording(chat, values):
         return []
     return [_("{file} would replace the recording. Captions must be a VTT or SRT file.", file=file.name)]
 
@@ -73,27 +87,43 @@ async def only_adds_captions(chat: Chat, values: UploadArgs) -> bool:
     if not files or not all(is_captions(file.name) for file in files):
         return False
     if values["replaces"] is not None:
-        return await _replaced_recording(chat, values) is not None
+        return await _replaces_recording(chat, values)
     stored = await stored_materials(chat, files)
     return all(recordings_named_like(file.name, stored) for file in files)
 
 
-async def _content(chat: Chat, file: File, captions: File | None, values: UploadArgs) -> NewMaterial:
-    """A replacement keeps the settings of the material, unless they are given. Another recording does not
-    keep the captions, which may have words that were cut from it.
-    By default, the tutor does not quote a material that becomes a solution."""
+async def replaced_hidden(chat: Chat, values: UploadArgs) -> Stored | None:
+    """The material that is replaced, unless students see it."""
+    old = await _replaced(chat, values)
+    return old if old and (isinstance(old.item, Scheduled) or old.item.withdrawn) else None
+
+
+def _content(file: File, captions: File | None, old: Stored | None, values: UploadArgs) -> NewMaterial:
+    content = content_with(file, captions, old, values["title"])
+    return MATERIAL_SETTINGS.with_values(Publication(content), values).content
+
+
+def content_with(
+    file: File, captions: File | None, replaced: Stored | None, title: str | None = None
+) -> NewMaterial:
+    """A replacement keeps the settings of the material. Another recording does not keep the captions, which
+    may have words that were cut from it. The tutor does not quote a material that becomes a solution."""
     content, was_solution = NewMaterial(title=title_of(file.name), file=file, captions=captions), False
-    if values["replaces"]:
-        old = content_of(await chat.lms.get(Material, values["replaces"]))
+    if replaced:
+        old = replaced.content
         if old.file.sha256 == file.sha256:
             captions = captions or old.captions
         elif is_captions(old.file.name) and recording_type(file.name):
             captions = captions or old.file
         content = replace(old, file=file, captions=captions)
         was_solution = is_named_as_solution(old.title, old.file.name)
-    if is_named_as_solution(values["title"] or content.title, file.name) and not was_solution:
+    if is_named_as_solution(title or content.title, file.name) and not was_solution:
         content = replace(content, unquotable=True)
-    return MATERIAL_SETTINGS.with_values(Publication(content), values).content
+    return content
+
+
+def replace_button(item_id: str) -> Button:
+    return button(_("Replace the file"), "upload", f"replaces={item_id}")
 
 
 async def _question(chat: Chat, values: UploadArgs) -> PartQuestion | None:
@@ -160,7 +190,7 @@ def _belong_together(first: str, second: str) -> bool:
 REPLACES = Option(
     "replaces",
     N_("Which material does it replace? Its title, or no."),
-    parse=arguments.or_no(arguments.item_id("M")),
+    parse=arguments.or_no(arguments.item_id("M", "P")),
     choices=_choices,
     parts=_question,
     label=N_("New version of"),

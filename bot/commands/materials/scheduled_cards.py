@@ -16,11 +16,13 @@ LONG_AGO = datetime(2000, 1, 1, tzinfo=UTC)
 """Means now, also in a retry and on a node whose clock is behind."""
 
 
-def scheduled_card(chat: Chat, receipt: Receipt[Scheduled], *details: str) -> Reply:
-    item = receipt.item
+def scheduled_card(
+    chat: Chat, receipt: Receipt[Scheduled], *details: str, is_replaced: bool = False
+) -> Reply:
+    item, label = receipt.item, scheduled_label(receipt.item)
     return saved_card(
         receipt,
-        _("Scheduled {item}", item=scheduled_label(item)),
+        _("Updated {item}", item=label) if is_replaced else _("Scheduled {item}", item=label),
         *when_published(chat, item),
         *details,
         buttons=[button(phrases.open_item(item.id), "scheduled", item.id), menu_button("scheduled")],

@@ -24,7 +24,7 @@ from bot.commands.places.views import (
 )
 from bot.commands.routing import menu_button
 from bot.core.blocks import Badge, Tone, row_buttons
-from bot.core.declarations.roles import MAY_RELEASE
+from bot.core.declarations.roles import MAY_ASSIGN, MAY_RELEASE
 from bot.core.i18n import _
 from bot.core.messages import Button, Weight
 from bot.core.richtext import Content
@@ -134,8 +134,17 @@ async def _rare_buttons(chat: Chat, assignment: Assignment, stats: Statistics) -
     )
     can_check = stats.graded and await chat.lms.get_all(GradedWork, assignment_id=assignment.id, limit=1)
     return [
+        *_replace_buttons(chat, assignment),
         *([menu_button("teams", assignment.id)] if has_teams else []),
         *([button(_("Check graded work"), "gradenext", assignment.id, "check=yes")] if can_check else []),
         *graders_button(stats),
         *([hide_button(assignment.id)] if assignment.released_grades and chat.roles & MAY_RELEASE else []),
     ]
+
+
+def _replace_buttons(chat: Chat, assignment: Assignment) -> list[Button]:
+    files = assignment.rules.files
+    if not (files and chat.roles & MAY_ASSIGN) or assignment.withdrawn or assignment.past_term:
+        return []
+    label = _("Replace the file") if len(files) == 1 else _("Replace a file")
+    return [button(label, "changeassignment", assignment.id, "files")]

@@ -16,7 +16,7 @@ from bot.client import (
 )
 from bot.client.coursework import assignment_change
 from bot.client.weeks import week_id
-from bot.commands.materials.outline import read_outline, set_week_title, store_guessed_weeks
+from bot.commands.materials.outline import add_week, read_outline, set_week_title, store_guessed_weeks
 from bot.commands.places import router
 from bot.core.bad_values import BadValue
 from bot.core.declarations.actions import Nothing
@@ -62,9 +62,10 @@ class ItemTitle:
 @router.action("name_week", MAY_PUBLISH)
 async def name_week(chat: Chat, request: WeekTitle) -> OneWeek:
     title = _title(request.title)
-    week = (await read_outline(chat)).number_for(title) if request.week is None else request.week
-    await set_week_title(chat, week, title)
-    return OneWeek(week)
+    if request.week is None:
+        return OneWeek(await add_week(chat, title))
+    await set_week_title(chat, request.week, title)
+    return OneWeek(request.week)
 
 
 @router.action("delete_week", MAY_PUBLISH)

@@ -9,6 +9,7 @@ from bot.arguments.sections import describe_sections
 from bot.chat import Chat
 from bot.client import Event, NewScheduleChange, PublicationState, Scheduled
 from bot.commands.assignments.student_view import PREVIEW, preview_button, preview_material
+from bot.commands.materials.replacement import replace_button
 from bot.commands.materials.scheduled_cards import (
     LONG_AGO,
     is_part_of_hidden_week,
@@ -31,7 +32,7 @@ from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import Reply
 from bot.core.richtext import Content, quote
 from bot.replies import PAGE, button, card, download_file, paginate, saved_card
-from bot.replies.publication import state_badge, unpublish_button
+from bot.replies.publication import may_publish, state_badge, unpublish_button
 from bot.replies.scheduled import scheduled_label, why_stopped
 from bot.settings.kinds import OPENING_TIME
 from bot.settings.materials import MATERIAL_SETTINGS, Publication
@@ -159,6 +160,7 @@ async def _show(chat: Chat, item: Scheduled) -> Reply:
         buttons=[
             *([preview_button("scheduled", item.id)] if item.material else []),
             button(_("Publish now"), "publish", item.id),
+            *([replace_button(item.id)] if item.material and may_publish(chat, item.id) else []),
             *([] if item.item_id else [button(_("Delete"), "scheduled", item.id, CANCEL).dangerous]),
             menu_button("week" if is_part_of_hidden_week(item) else "scheduled"),
             *([] if item.awaits_week else [unpublish_button(item.id)]),

@@ -1,13 +1,13 @@
 """The kinds of arguments besides the plain `Arg`."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
 from typing import TypedDict
 
 from bot.core.date_reader import continues_date
 from bot.core.dates import Calendar
-from bot.core.declarations.args import Arg, Option, Words
+from bot.core.declarations.args import Arg, Choice, Option, Words
 from bot.core.declarations.inputs import Input, Kind
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.naming import People
@@ -91,6 +91,9 @@ class ItemArg(Arg):
 class SkippableChoice(Arg):
     """A choice that many courses do not have, such as between attendance registers. While there is only one,
     forms and cards leave it out, and `known` must return it."""
+
+    def needs_field(self, choices: Sequence[Choice]) -> bool:
+        return len(choices) != 1
 
 
 class DecidingArg(Arg):

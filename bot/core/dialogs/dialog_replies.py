@@ -53,6 +53,7 @@ class DialogReplies:
         self._registry = conversation.registry
         self._conversation = conversation
         self._now = now
+        self._started = time.monotonic()
         self._waiting_since = time.monotonic() - conversation.incoming.delay.upload_seconds
         self._drafts = Drafts(conversation)
         self.forms = Forms(conversation)
@@ -211,7 +212,9 @@ class DialogReplies:
         """Make `dialog` the open one."""
         if dialog is not None:
             seconds = DRAFT_SECONDS if dialog.origin else steps.LIFETIME_SECONDS
-            dialog = replace(dialog, expires_at=self._now + seconds)
+            # Preparing a card can take minutes, in which nobody could read it.
+            worked = 0 if dialog.origin else int(time.monotonic() - self._started) // 60 * 60
+            dialog = replace(dialog, expires_at=self._now + worked + seconds)
             self._drafts.keep(dialog)
             self._conversation.notified_at = 0.0
             self._note_sign_in(self._registry.commands[dialog.command])

@@ -317,7 +317,9 @@ class Forms:
         return form
 
     async def _needs_field(self, command: Command, arg: Arg, values: Mapping[str, object]) -> bool:
-        return not isinstance(arg, SkippableChoice) or len(await self._choices(command, arg, values)) != 1
+        return not isinstance(arg, SkippableChoice) or arg.needs_field(
+            await self._choices(command, arg, values)
+        )
 
     async def _field(
         self,
@@ -479,7 +481,7 @@ def _as_shown(arg: Arg, word: str, choices: Sequence[Choice]) -> str:
 def _hint(arg: Arg, kind: Kind, stored: str) -> str:
     """What follows the question in a prompt explains how to type the value, so only typed fields show it."""
     if isinstance(arg, FilesArg) and stored:
-        return _("New files replace {names}.", names=stored)
+        return f"{_('New files replace {names}.', names=stored)} {arg.hint or ''}".strip()
     if arg.hint:
         return str(arg.hint)
     found = _AFTER_QUESTION.search(str(arg.prompt))

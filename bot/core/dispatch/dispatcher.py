@@ -25,6 +25,7 @@ from bot.core.memory.known_passwords import MASK
 from bot.core.messages import AMBIGUOUS, NOTIFICATION_MARK, Button, Role
 from bot.core.parsing import parser
 from bot.core.parsing.parser import BadLine, Call
+from bot.core.parsing.vocabulary import cancels, confirms
 from bot.core.registry import Registry
 from bot.core.turn import dialog_steps as steps
 from bot.core.turn.conversation import ChatConversation
@@ -427,7 +428,7 @@ class Dispatcher:
             for each in (state.dialog, state.waiting)
         )
         if dialog is not None and self._sent_at >= dialog.expires_at:
-            dialog = None
+            dialog = dialog.out_of_sight() if self._leaves_card_open(dialog) else None
         later = state.later if dialog or waiting else ()
         self._conversation.state = replace(state, dialog=dialog, waiting=waiting, later=later)
         self._conversation.state = self._conversation.state.without_offers(
@@ -435,6 +436,16 @@ class Dispatcher:
         )
         is_lost = state.dialog is not None and state.dialog not in Drafts(self._conversation)
         return state.dialog if dialog is None and is_lost else None
+
+    def _leaves_card_open(self, dialog: Dialog) -> bool:
+        """A card can take long to read. It then takes only what is clearly meant for it, and any other text
+        or file ends it."""
+        command, incoming = self._commands[dialog.command], self._incoming
+        if self._sent_at >= steps.lasts_until(dialog) or access.asks_secret(command) or incoming.files:
+            return False
+        line = incoming.text.strip()
+        is_decision = confirms(line, command) or cancels(line)
+        return bool(incoming.press or parse_command(line)) or is_decision or command.takes_amendments
 
 
 def parse_command(line: str) -> Call | None:

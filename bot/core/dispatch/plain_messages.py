@@ -42,7 +42,7 @@ from bot.core.turn.passwords import hide_passwords
 from bot.core.turn.recent import needs_whole_list, with_whole_list
 from documents.language.scripts import word_count
 
-EXPIRED = N_("Your last command expired after ten minutes. Please start again.")
+EXPIRED = N_("Your last command has expired. Please start again.")
 NO_UNDO = N_(
     "This cannot be undone. To replace a submission, hand in again. For anything else, ask your instructor."
 )

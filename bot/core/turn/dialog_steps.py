@@ -29,6 +29,9 @@ from bot.core.i18n import ngettext
 from bot.core.messages import FileRef, Incoming
 
 LIFETIME_SECONDS = 600.0
+"""For so long a dialog takes any line as its answer."""
+CARD_SECONDS = 24 * 3600.0
+"""For so long a card can be read, changed and confirmed."""
 INVALID_ANSWERS_MAX = 3
 UNUSED_MAX = 50
 INSTEAD = "instead"
@@ -299,6 +302,12 @@ def content_messages(dialog: Dialog) -> tuple[str, ...]:
     argument."""
     sources = tuple(dict.fromkeys(filter(None, source_messages(dialog))))
     return sources or ((dialog.message,) if dialog.message else ())
+
+
+def lasts_until(dialog: Dialog) -> float:
+    """A card outlasts `expires_at`. That of a draft needs no open dialog."""
+    is_card = (not dialog.asking or dialog.asks_on_card) and not (dialog.origin or dialog.doubtful)
+    return dialog.expires_at + (CARD_SECONDS - LIFETIME_SECONDS if is_card else 0)
 
 
 def is_on_card(dialog: Dialog | None, message: str) -> bool:

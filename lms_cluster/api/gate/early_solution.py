@@ -4,7 +4,7 @@ Apply does not know this effect. So the accepting node adds it to previews, comp
 the command's digest again.
 """
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from typing import Final
 
@@ -15,8 +15,10 @@ from lms_cluster.classroom.course.early_solutions import OpenWork, open_work
 from lms_cluster.classroom.course.schedule import content_of, publication_ms
 from lms_cluster.classroom.effect import Effect, preview_message
 from lms_cluster.classroom.permissions import Principal, principal_of
+from lms_cluster.classroom.publishing.content_reverses import materials_by_undo
 from lms_cluster.classroom.publishing.publications import materials_to_publish
 from lms_cluster.classroom.publishing.reverses import publication_by_undo
+from lms_cluster.classroom.publishing.states import PUBLISHED, SCHEDULED, State, id_of, state_of
 from lms_cluster.classroom.submissions.counted_time import arrival_periods
 from lms_cluster.classroom.times import instant_ms
 from lms_cluster.errors import lms_error
@@ -96,10 +98,22 @@ def _publications(
     request: lms.PostRequest, author: Principal
 ) -> Iterable[tuple[lms.NewMaterial | None, int | None]]:
     if request.HasField("undo"):
-        return materials_to_publish(publication_by_undo(request.undo, author.username))
+        return _by_undo(request.undo, author.username)
     if request.HasField("publication"):
         return materials_to_publish(request.publication)
     return [_publication(request)]
+
+
+def _by_undo(undo: lms.NewUndo, author: str) -> Iterator[tuple[lms.NewMaterial, int | None]]:
+    """The materials that return, and the earlier files that students get again."""
+    publication = publication_by_undo(undo, author)
+    yield from materials_to_publish(publication)
+    states = {each.item_id: State(each.state, instant_ms(each.at) or 0) for each in publication.items}
+    for item, material in materials_by_undo(undo, author):
+        state = states.get(id_of(item), state_of(item))
+        is_other = getattr(item, "file_id", None) != material.file.sha256 or state != state_of(item)
+        if is_other and state.kind in {PUBLISHED, SCHEDULED} and not state.stopped:
+            yield material, state.at_ms
 
 
 def _publication(request: lms.PostRequest) -> tuple[lms.NewMaterial | None, int | None]:

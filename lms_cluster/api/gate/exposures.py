@@ -16,9 +16,11 @@ from documents.screening import (
 )
 from lms_cluster.api.student_files import files_in
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.amendments.assignment_reversal import assignments_by_undo
 from lms_cluster.classroom.assignments.assignment_versions import current_version
 from lms_cluster.classroom.course.schedule import content_of
 from lms_cluster.classroom.materials.materials import material_item
+from lms_cluster.classroom.publishing.content_reverses import materials_by_undo
 from lms_cluster.classroom.publishing.reverses import publication_by_undo
 from lms_cluster.classroom.publishing.states import (
     PUBLISHED,
@@ -76,7 +78,7 @@ def exposures_of(kind: str, request: lms.PostRequest, author: str) -> list[Expos
     """Leaves out the files that apply refuses because the author has not uploaded them: their findings
     would quote somebody else's file."""
     if kind in PUBLICATIONS:
-        return list(_of_stored(kind, request, author))
+        return [*_of_stored(kind, request, author), *_of_restored(request.undo, author)]
     sent_with = _own(request.sent_with, author)
     return [
         replace(each, beside=(*_own(each.beside, author), *sent_with)) if not each.item_id else each
@@ -117,6 +119,16 @@ def _of_stored(kind: str, request: lms.PostRequest, author: str) -> Iterator[Exp
         for exposure in _of_item(item):
             # Whoever schedules a week is asked now, and not surprised at its time.
             yield replace(exposure, can_be_held=exposure.can_be_held and each.state == PUBLISHED)
+
+
+def _of_restored(undo: lms.NewUndo, author: str) -> Iterator[Exposure]:
+    """A file that an undo brings back enters its item again."""
+    for item, material in materials_by_undo(undo, author):
+        present = stored_material(item)
+        if present is None or _identity(present.file) != _identity(material.file):
+            yield replace(of_material(material), item_id=id_of(item))
+    for change in assignments_by_undo(undo, author):
+        yield from (replace(each, item_id=change.assignment_id) for each in _of_change(change))
 
 
 def _as_publication(kind: str, request: lms.PostRequest, author: str) -> lms.NewPublication:

@@ -160,7 +160,8 @@ def restore_content(assignment: Assignment, content: lms.NewAssignment, context:
     """Makes `content` the next version, for an undo. Raises LmsError INVALID_FIELD."""
     before = current_version(assignment)
     rescoring = _rescoring(lms.NewAssignmentChange(assignment=content), before, assignment)
-    _checked(content, before, assignment, context, keeps_points=not (rescoring and rescoring.moves_points))
+    keeps_points = not (rescoring and rescoring.moves_points)
+    _checked(content, before, assignment, context, keeps_points=keeps_points, restored=content.files)
     if was_open(before, context.now_ms) and not was_open(content, context.now_ms):
         assignment.announced_ms = None  # students are notified when it opens
     _replace(assignment, count_changes(assignment), before, content, rescoring, context)
@@ -266,8 +267,9 @@ def _checked(
     context: ApplyContext,
     *,
     keeps_points: bool,
+    restored: Sequence[lms.File] = (),
 ) -> lms.NewAssignment:
-    """The new version with its files. Raises LmsError INVALID_FIELD."""
+    """The new version with its files. The `restored` ones need no upload. Raises LmsError INVALID_FIELD."""
     fields = Fields()
     data = _with_quiz(data, before, assignment, fields, context.version)
     data = with_changed_policy(data, before.late, context.version)
@@ -284,7 +286,7 @@ def _checked(
     check_criteria_in_use(data, assignment, fields)
     fields.at_most("files", len(data.files), FILES_MAX, "TOO_HIGH")
     # The author has not uploaded the files of other instructors, which stay.
-    files = {(file.sha256, file.name): file for file in before.files}
+    files = {(file.sha256, file.name): file for file in (*before.files, *restored)}
     new = [file for file in data.files if (file.sha256, file.name) not in files]
     files |= {(file.sha256, file.name): file for file in all_attached(new, context, fields)}
     after = lms.NewAssignment()

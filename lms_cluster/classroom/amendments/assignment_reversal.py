@@ -18,7 +18,15 @@ from lms_cluster.classroom.assignments.assignments import editable_assignment, e
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.effect import Effect
 from lms_cluster.classroom.gradebook.weights_reversal import weights_value
-from lms_cluster.classroom.reversal import Keys, Restorable, packed_field, reverse_of, set_packed_field
+from lms_cluster.classroom.reversal import (
+    Keys,
+    Restorable,
+    earlier_values,
+    packed_field,
+    reverse_of,
+    set_packed_field,
+)
+from lms_cluster.classroom.rules_versions import REPLACED_FILES_VERSION
 from lms_cluster.classroom.standing.ended_zeros import zeros_that_may_end
 from lms_cluster.classroom.times import instant_ms, utc
 from protos import lms_pb2 as lms
@@ -30,7 +38,7 @@ Setting = tuple[int, str]
 """An assignment, and the path of a field in NewAssignment."""
 
 _PATHS = (
-    *(name for name in CONTENT_FIELDS if name not in {"quiz", "rubric", "files"}),
+    *(name for name in CONTENT_FIELDS if name not in {"quiz", "rubric"}),
     "quiz.practice",
     *(f"quiz.settings.{name}" for name in lms.QuizSettings.DESCRIPTOR.fields_by_name),
 )
@@ -40,6 +48,7 @@ _SENTENCES = {
     "cutoff": ("RESTORES_CUTOFF", "REMOVES_CUTOFF"),
     "title": ("RESTORES_TITLE",),
     "instructions": ("RESTORES_INSTRUCTIONS",),
+    "files": ("RESTORES_FILES", "REMOVES_FILES"),
     "points": ("RESTORES_MAXIMUM",),
     "late": ("RESTORES_LATE_PENALTY",),
     "attempts_max": ("RESTORES_ATTEMPTS", "REMOVES_ATTEMPTS"),
@@ -84,7 +93,7 @@ def _sentence(id_: str, content: lms.NewAssignment, path: str) -> Effect:
     reason = _SENTENCES[path][0 if packed_field(content, path) else -1]
     if isinstance(value, Timestamp):
         return Effect(reason, assignment=id_, when=utc(instant_ms(value) or 0))
-    return Effect(reason, assignment=id_, value=str(value))
+    return Effect(reason, assignment=id_, value="" if path == "files" else str(value))
 
 
 def _warn(earlier: Mapping[Setting, str], context: ApplyContext) -> Iterator[Effect]:
@@ -98,23 +107,31 @@ def _warn(earlier: Mapping[Setting, str], context: ApplyContext) -> Iterator[Eff
 SETTINGS = Restorable("assignment_setting", _read, _restore, _describe, _warn)
 
 
+def assignments_by_undo(undo: lms.NewUndo, author: str) -> Iterator[lms.NewAssignmentChange]:
+    """The settings that the undo restores, as the requests that would set them."""
+    for number, content in _with(earlier_values(SETTINGS, undo.undo_ids, author)).items():
+        yield lms.NewAssignmentChange(assignment_id=ids.ASSIGNMENT.id(number), assignment=content)
+
+
 @reverse_of("change_assignment")
 def _change_assignment_values(data: lms.NewAssignmentChange, context: ApplyContext) -> Iterator[Keys]:
     assignment = existing_assignment(data.assignment_id)
-    if _changes_only_settings(assignment, data.assignment):
+    if _changes_only_settings(assignment, data.assignment, context):
         yield SETTINGS.at((assignment.number, path) for path in _PATHS)
         if data.HasField("group"):
             yield weights_value()
         yield zeros_that_may_end(assignment.number)
 
 
-def _changes_only_settings(assignment: Assignment, new: lms.NewAssignment) -> bool:
+def _changes_only_settings(assignment: Assignment, new: lms.NewAssignment, context: ApplyContext) -> bool:
     """Answers, comments and grades follow new questions, criteria or points, and would not move back
     exactly."""
     old = current_version(assignment)
     fields = changed_fields(old, new)
     has_work = Submission.select().where(Submission.assignment == assignment.number).exists
-    if "rubric" in fields or "files" in fields or (new.points != old.points and has_work()):
+    if "files" in fields and context.version < REPLACED_FILES_VERSION:
+        return False
+    if "rubric" in fields or (new.points != old.points and has_work()):
         return False
     return not new.HasField("quiz") or (
         new.quiz.questions == old.quiz.questions and new.quiz.groups == old.quiz.groups

@@ -19,7 +19,7 @@ from lms_cluster.classroom.questions.resumed_answers import resume_answers
 from lms_cluster.classroom.quiz_content.quiz_questions import quizzes_of
 from lms_cluster.classroom.quizzes.outages import note_uptime
 from lms_cluster.classroom.quizzes.timed_attempts import resume_attempts
-from lms_cluster.classroom.rules_versions import RELEASED_ZEROS_VERSION
+from lms_cluster.classroom.rules_versions import RELEASED_ZEROS_VERSION, RETURNING_WORK_VERSION
 from lms_cluster.classroom.standing.expectations import Expectations
 from lms_cluster.classroom.standing.grade_versions import is_newest
 from lms_cluster.classroom.times import DAY_MS, utc
@@ -60,6 +60,7 @@ def show_assignment(assignment: Assignment, how: Showing, context: ApplyContext)
         assignment.created_ms = context.now_ms
     assignment.awaited_week_id, assignment.unpublished_ms, assignment.withdrawn_ms = "", None, None
     is_open = has_opened(assignment, context.now_ms)
+    is_back = assignment.announced_ms is not None and context.version >= RETURNING_WORK_VERSION
     if is_open and (how.is_new or assignment.announced_ms is None):
         assignment.announced_ms = context.now_ms
     assignment.save()
@@ -71,7 +72,8 @@ def show_assignment(assignment: Assignment, how: Showing, context: ApplyContext)
     resume_answers(id_, context)
     resume_attempts(assignment, since_ms, context)
     if is_open and how.notifies:
-        context.notify(lms.EVENT_KIND_ASSIGNMENT_PUBLISHED, id_, Audience.STUDENTS, how.author)
+        kind = lms.EVENT_KIND_ASSIGNMENT_OPENED if is_back else lms.EVENT_KIND_ASSIGNMENT_PUBLISHED
+        context.notify(kind, id_, Audience.STUDENTS, how.author)
 
 
 def _hidden_since_ms(assignment: Assignment) -> int | None:

@@ -36,7 +36,7 @@ from storage.state.sets import values
 declare_event(
     lms.EVENT_KIND_ASSIGNMENT_OPENED,
     of=lms.KIND_ASSIGNMENT,
-    mail=MailText(en="New assignment", de="Neue Aufgabe"),
+    mail=MailText(en="An assignment is open", de="Eine Aufgabe ist geöffnet"),
 )
 declare_event(lms.EVENT_KIND_DUE_SOON, of=lms.KIND_ASSIGNMENT, mail=MailText(en="Due soon", de="Bald fällig"))
 

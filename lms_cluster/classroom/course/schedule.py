@@ -33,6 +33,7 @@ from lms_cluster.classroom.materials.materials import (
     extraction_of,
     headings_of,
 )
+from lms_cluster.classroom.materials.replaced_content import keep_replaced
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import COMMANDS, AuditPolicy, ItemFiles, collection, command
 from lms_cluster.classroom.permissions import (
@@ -102,19 +103,28 @@ def _requested(data: ScheduleMaterial) -> lms.NewScheduledMaterial:
     fingerprint=_requested,
 )
 def schedule_material(data: ScheduleMaterial, context: ApplyContext) -> lms.PostResponse:
-    new = checked_version(data.version, context, replaced_files(data)).material
-    content = lms.Scheduled(material=new, agreed_dates=context.agreed_dates)
+    version = checked_version(data.version, context, replaced_files(data))
     row = _new_or_replaced(data, "material", context)
+    if data.scheduled_id:
+        keep_replaced(row, version.material, context, notifies=False)
     if data.material_id and row.material_id is None:
         material = published_material(data.material_id)
         hide(material, context)
         row.material_id = material.number
-    row.file_id, row.extraction = content.material.file.sha256, extraction_of(context)
-    row.captions_id = new.captions.sha256 or None
-    response = _save(row, content, context)
+    response = store_material(row, version, extraction_of(context), context)
     if data.awaited_week_id:
         put_in_week(data.awaited_week_id, member_id(row))
-    sections = PublishMaterial(sections=data.version.sections).SerializeToString(deterministic=True)
+    return response
+
+
+def store_material(
+    row: Scheduled, version: PublishMaterial, extraction: int, context: ApplyContext
+) -> lms.PostResponse:
+    """Gives the row this content, and saves it. The caller has validated `version`."""
+    new = version.material
+    row.file_id, row.captions_id, row.extraction = new.file.sha256, new.captions.sha256 or None, extraction
+    response = _save(row, lms.Scheduled(material=new, agreed_dates=context.agreed_dates), context)
+    sections = PublishMaterial(sections=version.sections).SerializeToString(deterministic=True)
     ScheduledText.insert(scheduled=row.number, sections=sections).on_conflict_replace().execute()
     return response
 

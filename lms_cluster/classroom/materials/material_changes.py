@@ -8,6 +8,7 @@ from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.materials.captions import captions_columns, only_joins
 from lms_cluster.classroom.materials.materials import checked_version, columns_of, material_item
+from lms_cluster.classroom.materials.replaced_content import content_in, keep_replaced
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import INSTRUCTOR
 from lms_cluster.classroom.questions.outdated_answers import current_text, mark_replaced, mark_withdrawn
@@ -82,11 +83,7 @@ def waiting_row(material: Material) -> Scheduled | None:
 
 def return_as_it_is(row: Scheduled, material: Material) -> None:
     """Gives the row the material's current content, and saves it."""
-    new = material_item(material).material
-    content = lms.NewMaterial(title=new.title, topic=new.topic, file=new.file, unquotable=new.unquotable)
-    if new.HasField("captions"):
-        content.captions.CopyFrom(new.captions)
-    row.content = lms.Scheduled(material=content).SerializeToString(deterministic=True)
+    row.content = lms.Scheduled(material=content_in(material)).SerializeToString(deterministic=True)
     row.material_id, row.item_id = material.number, ids.MATERIAL.id(material.number)
     row.file_id, row.captions_id, row.extraction = material.file_id, material.captions_id, material.extraction
     row.save()
@@ -111,10 +108,13 @@ def replace_material(data: ReplaceMaterial, context: ApplyContext) -> lms.PostRe
     """The material keeps its id. Its earlier version is kept, but no longer searched or quoted."""
     material = _replaceable_material(data.material_id, context)
     version = checked_version(data.version, context, [material.file_id, material.captions_id])
+    row = waiting_row(material) if material.withdrawn else None
+    notifies = row is None and not version.material.silent
+    keep_replaced(row or material, version.material, context, notifies=notifies)
     put_version(material, version, context.author.username, context)
-    if material.withdrawn and (row := waiting_row(material)):
+    if row:
         return_as_it_is(row, material)
-    elif not data.version.material.silent:
+    elif notifies:
         id_ = ids.MATERIAL.id(material.number)
         context.notify(lms.EVENT_KIND_MATERIAL_UPDATED, id_, Audience.STUDENTS, context.author.username)
     return context.accepted(material_item(material))

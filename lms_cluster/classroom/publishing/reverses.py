@@ -10,6 +10,7 @@ from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.course.assignment_publication import is_known_as_it_is
 from lms_cluster.classroom.effect import Effect
 from lms_cluster.classroom.events import Showing
+from lms_cluster.classroom.publishing.content_reverses import CONTENTS, replaced_in_schedule
 from lms_cluster.classroom.publishing.publications import concerned_ids
 from lms_cluster.classroom.publishing.states import (
     PUBLISHED,
@@ -26,7 +27,7 @@ from lms_cluster.classroom.publishing.states import (
     students_who_opened,
 )
 from lms_cluster.classroom.publishing.transitions import set_state, warnings
-from lms_cluster.classroom.reversal import Keys, Restorable, reversals_with, reverse_of, stored_changes
+from lms_cluster.classroom.reversal import Keys, Restorable, earlier_values, reverse_of
 from lms_cluster.classroom.times import instant_ms, timestamp, utc
 from protos import lms_pb2 as lms
 from protos.command_pb2 import PublishMaterial, ScheduleMaterial
@@ -95,14 +96,7 @@ PUBLICATIONS = Restorable("publication", _read, _restore, _describe, _warn)
 
 def publication_by_undo(undo: lms.NewUndo, author: str) -> lms.NewPublication:
     """The states that the undo restores, as the request that would set them."""
-    earlier = {
-        item_id: state
-        for reversal in reversals_with(undo.undo_ids)
-        if reversal.author == author and not reversal.is_undone
-        for change in stored_changes(reversal)
-        if change.kind is PUBLICATIONS
-        for item_id, state in change.earlier.items()
-    }
+    earlier = earlier_values(PUBLICATIONS, undo.undo_ids, author)
     return lms.NewPublication(
         items=[
             lms.Publication(item_id=id_of(item), state=state.kind, at=timestamp(state.at_ms))
@@ -149,10 +143,16 @@ def _new_assignment(data: lms.NewAssignment, context: ApplyContext) -> Iterator[
 
 
 @reverse_of("schedule_material", "schedule_announcement")
-def _new_scheduled(
+def _scheduled_item(
     data: ScheduleMaterial | lms.NewScheduledAnnouncement, context: ApplyContext
 ) -> Iterator[Keys]:
-    """Only for a new item with a time. Content that replaces other content is no state."""
+    """Only for a new item with a time, and for other content of a waiting material."""
+    if isinstance(data, ScheduleMaterial) and data.scheduled_id:
+        is_waiting = _is_later(data.at, context) or not data.HasField("at")
+        if is_waiting and (item_id := replaced_in_schedule(data, context)):
+            yield CONTENTS.at([item_id])
+            yield PUBLICATIONS.at([item_id])
+        return
     if isinstance(data, ScheduleMaterial) and (data.material_id or data.awaited_week_id or data.unpublished):
         return
     if _is_later(data.at, context) and not data.scheduled_id:

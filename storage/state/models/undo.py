@@ -1,9 +1,10 @@
 """What recent writes of the staff have replaced."""
 
-from peewee import BigIntegerField, BooleanField, TextField
+from peewee import BigIntegerField, BlobField, BooleanField, ForeignKeyField, IntegerField, TextField
 
 from storage.state.columns import PastTimeField, UsernameField
 from storage.state.connection import BaseModel
+from storage.state.models.files import StoredFile
 from storage.state.personal import Fate, Owned, impersonal, special
 
 
@@ -23,3 +24,23 @@ class Reversal(BaseModel):
     class Meta:
         since = 14
         personal = Owned("author", Fate.DELETED, exported=False)
+
+
+class ReplacedContent(BaseModel):
+    """What a material had before a write. It keeps the files stored, and goes with that write's Reversal."""
+
+    log_index = BigIntegerField(primary_key=True)
+    time_ms = PastTimeField(index=True)
+    digest = impersonal(TextField(index=True))
+    """The value in Reversal.changes."""
+    version = special(BlobField())
+    """A serialized PublishMaterial."""
+    file = ForeignKeyField(StoredFile, column_name="file_sha256")
+    captions = ForeignKeyField(StoredFile, column_name="captions_sha256", null=True)
+    extraction = IntegerField()
+    """The version of the text extraction that has read the file."""
+    was_notified = BooleanField()
+    """Students were notified of the replacement."""
+
+    class Meta:
+        since = 15

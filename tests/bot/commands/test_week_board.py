@@ -70,3 +70,16 @@ async def test_an_unpublished_assignment_is_not_shown_as_open_work(chat: Chats, 
     assert "Hand in for a student" not in labels
     assert "notified" not in (await grace.card("withdrawassignment", assignment="A1")).text.plain
     assert [subject.label for subject in (await threads.thread_form(grace, Nothing())).subjects] == ["herons"]
+
+
+async def test_a_new_week_with_a_used_title_is_refused_but_its_retry_is_not(chat: Chats) -> None:
+    grace = await chat("grace")
+    file = await grace.lms.upload("notes.txt", "text/plain", b"Notes.")
+    await grace.lms.post(request_id(), NewMaterial(title="Week 1 notes", file=file))
+    await grace.run("week")
+    for _attempt in range(2):
+        assert await weeks.name_week(grace, weeks.WeekTitle(None, "Birds")) == weeks.OneWeek(2)
+    for title in ("Birds", "Week 1"):
+        await grace.run("week")
+        with pytest.raises(BadValue, match=f"already a week “{title}”"):
+            await weeks.name_week(grace, weeks.WeekTitle(None, title))

@@ -27,6 +27,7 @@ FILLED = {
     "/copyassignment": {"assignment": "A1", "title": "Sums again", "due": LATER, "opens": DUE, "resit": ""},
     "/extend": {"assignment": "A1", "student": "ada", "due": LATER},
     "/excuse": {"assignment": "A1", "students": "ada,linus"},
+    "/rename linus": {"username": "linus", "fullname": "linus van Pelt", "newusername": "lpelt"},
     "/message": {"students": "ada,linus", "text": "Come by."},
     "/move": {"students": "ada,linus", "section": "Hall"},
     "/allowattempt": {"assignment": "A1", "student": "linus", "due": LATER},
@@ -184,7 +185,7 @@ async def test_every_field_of_every_form_comes_back_with_its_words(room, monkeyp
     await grace.say("/poll Clear? yes / no")
     await ada.say("/vote a")
     for line, words in FILLED.items():
-        page = {"/adduser": root, "/moretime": ada, "/team": ada}.get(line, grace)
+        page = {"/adduser": root, "/rename linus": root, "/moretime": ada, "/team": ada}.get(line, grace)
         kept = {}
         if line.startswith("/deductions"):
             await ada.say("/submit A1 Four.")
@@ -294,6 +295,7 @@ async def test_a_kind_of_work_is_the_title_only_with_a_capital(room) -> None:
 async def test_all_errors_come_back_at_their_fields_with_the_words_and_files(room, monkeypatch) -> None:
     grace = await room.open("grace")
     monkeypatch.setattr(dialog, "LIFETIME_SECONDS", -60.0)  # each dialog has expired before its answer
+    monkeypatch.setattr(dialog, "CARD_SECONDS", -60.0)
     asked = await grace.say("new homework Essay due 3 nov 2037")
     assert column(asked, "value") == {"title": "Essay", "due": "2037-11-03 23:59"}
     before, file = len(grace.messages), await grace.upload("task.txt", b"Write.")
@@ -511,3 +513,14 @@ async def test_empty_instructions_in_the_form_need_no_second_question(room) -> N
     grace = await room.open("grace")
     saved = await submit(grace, await grace.say("/newassignment"), title="Essay", points="5", due=DUE)
     assert "Published Essay" in text_of(saved)
+
+
+async def test_the_form_for_files_replaces_one_of_them_and_can_be_undone(room) -> None:
+    grace = await room.open("grace")
+    files = [await grace.upload(name, b"Count.") for name in ("task.txt", "data.txt")]
+    await submit(grace, await grace.say("/newassignment"), tuple(files), title="Lab", points="5", due=DUE)
+    asked = await grace.say("/changeassignment A1 files")
+    card = await submit(grace, asked, (await grace.upload("task.txt", b"Count all."),))
+    assert "data.txt" in text_of(card)
+    assert "Changed Lab" in text_of(await grace.press("Confirm"))
+    assert "has its earlier files again" in text_of(await grace.press("Undo"))

@@ -130,3 +130,38 @@ def scheduled_material(scene: Scene) -> Write:
 @case("schedule_announcement", leaves_item=True)
 def scheduled_announcement(scene: Scene) -> Write:
     return scene.by_staff(schedule_announcement={"at": scene.hour(2), "announcement": {"text": "No lab."}})
+
+
+VERSIONS = ("Material.published_at", "Material.earlier_versions", "Material.author", "Scheduled.author")
+
+
+def _long_version(scene: Scene) -> dict[str, Any]:
+    pages = [("page 1", "Votes", "  One vote.\n\n" + "Each term has one. " * 80), ("page 2", "", "Logs.")]
+    sections = [{"place": place, "heading": heading, "text": text} for place, heading, text in pages]
+    return _version(scene) | {"sections": sections}
+
+
+@case("replace_material", *VERSIONS)
+def replaced_material(scene: Scene) -> Write:
+    id_, author = scene.send(publish_material=_long_version(scene)).item.id, scene.pick("grace", "tom")
+    scene.send(set_publication=_states(scene, scene.pick(PUBLISHED, UNPUBLISHED, SCHEDULED), id_))
+    return Write(author, {"replace_material": {"material_id": id_, "version": _version(scene, author)}})
+
+
+@case("schedule_material", *VERSIONS)
+def replaced_waiting_material(scene: Scene) -> Write:
+    def when() -> dict[str, Any]:
+        return scene.pick({"at": scene.hour(200)}, {"at": scene.hour(300)}, {"unpublished": True})
+
+    id_ = scene.send(schedule_material={"version": _long_version(scene), **when()}).item.id
+    new = {"scheduled_id": id_, "version": _version(scene, "tom"), **when()}
+    return Write("tom", {"schedule_material": new})
+
+
+@case("change_assignment", "Assignment.changes", "Assignment.version", "Assignment.earlier_files")
+def replaced_files_of_a_colleague(scene: Scene) -> Write:
+    old = scene.pick([], [scene.course.upload("grace", b"Count the votes.", "task.txt")])
+    content = {"title": "Essay", "instructions": "Why odd?", "points": 20, "due": scene.hour(24)}
+    id_ = scene.assignment(**content, files=old).id
+    content["files"] = [scene.course.upload("tom", b"Count the terms.", "task.txt")]
+    return Write("tom", {"change_assignment": {"assignment_id": id_, "assignment": content}})

@@ -54,4 +54,4 @@ async def test_the_card_of_a_withdrawal_names_other_materials_with_the_file(chat
     await grace.run("withdrawmaterial", material=second)
     card = await grace.card("withdrawmaterial", material=first)
     assert "the same file" not in card.text.plain
-    assert labels(await grace.run("materials", which=first))[0] == "Unpublish"
+    assert labels(await grace.run("materials", which=first))[:2] == ["Replace the file", "Unpublish"]

@@ -36,10 +36,10 @@ async def tap_twice(tab: Tab, control: Locator, appears: Locator, *, onto: Locat
     await tab.page.evaluate("window.uncover?.()")
 
 
-async def expire_dialog(site: Site, ada: Tab) -> None:
+async def expire_dialog(site: Site, tab: Tab, username: str = "ada") -> None:
     """The page learns it with the next message."""
     store = site.served.adapter.store
-    (chat,) = (chat for chat in store.chats() if store.username(chat) == "ada")
-    await expect(ada.page.locator(".working")).to_have_count(0)
+    (chat,) = (chat for chat in store.chats() if store.username(chat) == username)
+    await expect(tab.page.locator(".working")).to_have_count(0)
     state = store.load(chat)
     store.save(chat, replace(state, dialog=replace(state.dialog, expires_at=time.time())))

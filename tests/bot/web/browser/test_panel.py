@@ -10,6 +10,7 @@ from bot.client import Assignment, Material
 from protos import lms_pb2 as lms
 from tests.bot.commands.autograder.lab import add_tests, case
 from tests.bot.web.browser.conftest import Site
+from tests.bot.web.browser.slips import expire_dialog
 from tests.bot.web.browser.tabs import PHONE, Tab
 from tests.bot.web.documents import HOSTILE, LAB, NOTES, SORT, Course, png
 from tests.lms_cluster.course_files import pdf, zipped
@@ -109,6 +110,7 @@ async def test_a_folder_is_reviewed_as_a_tree_and_its_files_open_as_students_get
     await box("misc/").click()
     await expect(box(markup)).to_be_checked()
     await tab.screenshot("panel-sync")
+    await expire_dialog(site, tab, "grace")  # a large folder takes long to read
     await tab.press("Update preview", "Make 5 changes?")
     await expect(card).to_contain_text("Its name suggests a solution.")
     await box("misc/").click()

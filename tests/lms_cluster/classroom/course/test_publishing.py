@@ -380,7 +380,7 @@ def test_hidden_time_sends_no_reminder_and_staff_are_warned_of_the_due_date(
     assert warnings(course, lab, UNPUBLISHED) == ["HIDES_BEFORE_DUE"]
     wait(course, hours)
     assert warnings(course, lab, PUBLISHED) == expected
-    assert kinds_sent(course, "ann") == [lms.EVENT_KIND_ASSIGNMENT_PUBLISHED]
+    assert kinds_sent(course, "ann") == [lms.EVENT_KIND_ASSIGNMENT_OPENED]
 
 
 @pytest.mark.parametrize("hidden_as", [UNPUBLISHED, WITHDRAWN])
