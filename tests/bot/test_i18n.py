@@ -148,7 +148,7 @@ async def test_a_chat_that_chooses_its_language_gets_its_menu_anew_and_keeps_to_
         (LmsError("NOT_FOUND", "", "Nobody foresaw {this}."), "Nobody foresaw {this}."),
         (
             LmsError("INVALID_ARGUMENT", "", "", {"assignment": N_("must not be empty")}),
-            "assignment: darf nicht leer sein",
+            "Assignment: darf nicht leer sein",
         ),
     ],
     ids=lambda value: value.code if isinstance(value, LmsError) else "",
