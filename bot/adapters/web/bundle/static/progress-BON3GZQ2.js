@@ -1,0 +1,1 @@
+import{F as e,I as t}from"./preload-helper-C6OUHSqy.js";import{u as n}from"./jsxRuntime-CgPz7DHp.js";var r=4e3;function i(i){let[a,o]=e(!1);return t(()=>{o(!1);let e=i?setTimeout(()=>o(!0),r):void 0;return()=>clearTimeout(e)},[i]),n(a?`The course's server is not answering yet. This page keeps trying.`:`Handing in…`)}export{i as t};
