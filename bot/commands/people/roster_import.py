@@ -56,6 +56,8 @@ from bot.core.richtext import Content
 from bot.replies import card, saved_card
 from bot.replies.links import newcomer_buttons
 from bot.replies.people_lists import first_rows
+from documents.encodings import stated_encoding
+from documents.formats import ZIP_SIGNATURE
 from documents.text_files import OF_TEXTS
 
 CHOICES_MAX = 5
@@ -90,13 +92,13 @@ async def _spelling_question(chat: Chat, values: ImportUsersArgs) -> PartQuestio
     """A guess of the encoding is often wrong for names from several languages."""
     if not await _spelling_choices(chat, values):
         return None
-    question = _("Which spelling is right? If none is, save the file as CSV UTF-8, and send it again.")
+    question = _("Which spelling is right? If none is, use /cancel, and import the file as CSV UTF-8.")
     return PartQuestion(question, _parse_encoding)
 
 
 def _parse_encoding(word: str) -> str:
     if word not in OF_TEXTS:
-        raise BadValue(_("Choose one of the spellings, or save the file as CSV UTF-8 and send it again."))
+        raise BadValue(_("Choose one of the spellings. Or use /cancel, and import the file as CSV UTF-8."))
     return word
 
 
@@ -292,7 +294,10 @@ async def _content(chat: Chat, values: ImportUsersArgs) -> bytes:
     """A school's export can contain passwords, so the bot does not keep it."""
     chat.host.expire_file(values["file"][0])
     content = await chat.fetch(values["file"][0])
-    return content.decode(values["encoding"], "replace").encode() if values["encoding"] else content
+    # After a refusal, the encoding is still that of the earlier file.
+    if values["encoding"] and not (content.startswith(ZIP_SIGNATURE) or stated_encoding(content)):
+        return content.decode(values["encoding"], "replace").encode()
+    return content
 
 
 async def _roster(chat: Chat, values: ImportUsersArgs) -> Roster:

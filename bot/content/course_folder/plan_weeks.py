@@ -56,7 +56,7 @@ async def earlier_weeks(plan: Plan) -> list[NewWeekPublication]:
     found = []
     for new in plan.contents.week_entries:
         old, later = times.get(new.number), _later(new, now)
-        if old is None or (later and later >= old):
+        if old is None or (later and later >= old) or plan.is_skipped(_key(new)):
             continue
         in_folder, in_course = ({"publish": opening(each)} for each in (new.publish_at, old))
         if compare(in_folder, in_course, plan.origins.get(_key(new)), now).from_folder:

@@ -109,7 +109,7 @@ class Plan:
         """Adds the step, unless the user skips it, the nodes would refuse it, or it shows a solution early
         without a yes. Returns whether it did."""
         step = replace(step, verbs=(Verb.SKIP, *step.verbs))
-        if any(answer.verb == Verb.SKIP and answer.key == step.key for answer in self.answers):
+        if self.is_skipped(step.key):
             self.remarks.append(replace(step, section=Section.LEFT_OUT, details=[_("Skipped this time.")]))
             return False
         try:
@@ -153,6 +153,9 @@ class Plan:
             await step.run(lms.unconfirmed(), request_id)
 
         return replace(step, run=run)
+
+    def is_skipped(self, key: str) -> bool:
+        return any(each.verb == Verb.SKIP and each.key == key for each in self.answers)
 
     def is_told_to_publish(self, step: Step) -> bool:
         return any(each.verb == Verb.PUBLISH and each.key == step.key for each in self.answers)

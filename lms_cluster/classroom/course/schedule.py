@@ -23,6 +23,7 @@ from lms_cluster.classroom.course.announcements import (
 )
 from lms_cluster.classroom.course.assignment_publication import is_due_before, show_assignment
 from lms_cluster.classroom.course.early_solutions import awaited_assignment, awaited_in_week
+from lms_cluster.classroom.course.impossible_schedules import impossible_schedules
 from lms_cluster.classroom.course.sync_records import move_origin
 from lms_cluster.classroom.events import MailText, Showing, declare_event
 from lms_cluster.classroom.materials.captions import own_files
@@ -460,7 +461,7 @@ def _files_of_item(item: lms.Item, _: Search) -> ItemFiles:
 )
 def find_scheduled(search: Search) -> list[lms.Item]:
     query = Scheduled.select(Scheduled, User).join(User).where(is_waiting())
-    items, periods = [], arrival_periods()
+    items, periods, impossible = [], arrival_periods(), impossible_schedules()
     for row in search.page(query, Scheduled.number):
         item = scheduled_item(row, shown_name(row.author), periods)
         if item.scheduled.awaits_week:
@@ -469,8 +470,9 @@ def find_scheduled(search: Search) -> list[lms.Item]:
             # During an upgrade, the hold cannot be stored.
             item.scheduled.awaited_id = awaited_by(item.id, search.now_ms)
         if not item.scheduled.awaits_week:
-            assignment, at_ms = _assignment_of(row), max(row.at_ms or 0, search.now_ms)
-            item.scheduled.is_due_before = assignment is not None and is_due_before(assignment, at_ms)
+            assignment = _assignment_of(row)
+            is_due = assignment is not None and is_due_before(assignment, search.now_ms)
+            item.scheduled.is_due_before = is_due or row.item_id in impossible
             has_reason = bool(item.scheduled.awaited_id) or item.scheduled.is_due_before
             item.scheduled.stopped = row.stopped or has_reason or not _author_may_publish(row)
         if search.in_full and item.scheduled.HasField("material"):

@@ -1,5 +1,7 @@
 """The conditions for publishing a week."""
 
+from collections.abc import Container
+
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.course.assignment_publication import is_due_before
 from lms_cluster.classroom.operations import COMMANDS
@@ -12,18 +14,26 @@ from storage.state.models.weeks import Week
 
 def can_be_published(week: Week, time_ms: int) -> bool:
     """Whether the person who has scheduled the week could publish it at this time."""
+    is_too_late = any(is_due_before(each, time_ms) for each in unpublished_assignments(week.number))
+    return _author_may_publish(week) and not is_too_late
+
+
+def is_on_hold(week: Week, impossible: Container[str]) -> bool:
+    """Whether items of the week were not published at its time, or will not be. `impossible` are the
+    `impossible_schedules`, which leave out an assignment that a time of its own publishes earlier."""
+    will_stop = week.publish_ms is not None and (
+        not _author_may_publish(week)
+        or any(ids.ASSIGNMENT.id(each.number) in impossible for each in unpublished_assignments(week.number))
+    )
+    return (week.stopped or will_stop) and has_unpublished_items(week.number)
+
+
+def _author_may_publish(week: Week) -> bool:
     try:
         require_right(week, current_rights(User.get_by_id(week.author_id)))
-        require_time_to_work(week, time_ms)
     except LmsError:
         return False
     return True
-
-
-def is_on_hold(week: Week, now_ms: int) -> bool:
-    """Whether items of the week were not published at its time, or will not be."""
-    will_stop = week.publish_ms is not None and not can_be_published(week, max(week.publish_ms, now_ms))
-    return (week.stopped or will_stop) and has_unpublished_items(week.number)
 
 
 def require_right(week: Week, user: Principal) -> None:

@@ -10,6 +10,7 @@ from peewee import Value
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import editable_assignment
 from lms_cluster.classroom.context import ApplyContext, Key, Search
+from lms_cluster.classroom.course.impossible_schedules import impossible_schedules
 from lms_cluster.classroom.course.schedule import changeable_item, content_of
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.permissions import INSTRUCTOR, READERS, require_allowed
@@ -137,10 +138,10 @@ def find_weeks(search: Search) -> list[lms.Item]:
     published = published_items(search.keys)
     is_staff = search.principal.is_staff
     weeks = Week.select() if is_staff else Week.select().where(among(Week.number, published))
-    items = []
+    items, impossible = [], impossible_schedules() if is_staff else {}
     for week in search.page(weeks, Week.number):
         item = week_item(week, for_staff=is_staff)
-        item.week.stopped = is_staff and is_on_hold(week, search.now_ms)
+        item.week.stopped = is_staff and is_on_hold(week, impossible)
         item.week.published.extend(published.get(week.number, ()))
         items.append(item)
     return items

@@ -6,6 +6,7 @@ from datetime import UTC, datetime, timedelta
 import pytest
 
 from bot.client import User
+from bot.content.tables.workbooks import write_workbook
 from bot.core.declarations.confirmation import PREPARED, Card
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
@@ -51,6 +52,15 @@ async def test_a_roster_is_read_in_the_spelling_that_the_user_chooses(
     await root.run("importusers", **values, **{PREPARED: card.prepared})
     assert {each.username: each.display_name for each in await root.lms.get_for(User, [*meant])} == meant
     assert GUESS not in card.reply.text.plain
+
+
+@pytest.mark.parametrize("saved_as", ["utf-8", "utf-16", "xlsx"])
+async def test_the_chosen_spelling_does_not_spoil_a_corrected_file(chat: Chats, saved_as: str) -> None:
+    root, rows = await chat("root"), [["username", "name"], ["jose", "José Núñez"]]
+    text = "\n".join(map(",".join, rows))
+    content = write_workbook("Class", rows) if saved_as == "xlsx" else text.encode(saved_as)
+    card = await root.card("importusers", file=(root.attach("roster", content),), encoding="cp1252")
+    assert "José Núñez (jose)" in card.text.plain
 
 
 @pytest.mark.parametrize(

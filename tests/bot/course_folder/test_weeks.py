@@ -17,7 +17,9 @@ from bot.client import (
 from bot.client.weeks import week_id
 from bot.commands.materials.outline import read_outline
 from bot.commands.materials.week_files import Addition
+from bot.content.course_folder.answers import Answer, Verb
 from bot.content.course_folder.lines import Section
+from bot.content.course_folder.plan import carry_out
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 from tests.bot.commands.sync.term_folder import Chats, titles
@@ -89,6 +91,10 @@ async def test_a_sync_moves_a_scheduled_week_together_with_its_work(chat: Chats)
         assert (week.publish_at.day, lab.due.day) == days
     (refused,) = (await planned(grace, folder("2027-03-22", due="tue"))).lines(Section.REFUSED)
     assert "due before students get it on Wed 24 Mar 2027 08:00" in refused.details[0]
+    plan = await planned(grace, folder("2027-03-01"), given=[Answer(Verb.SKIP, "week 1")])
+    await carry_out(plan, plan.changes, request_id())
+    (week,), (lab,) = await grace.lms.get_all(Week), await grace.lms.get_all(Assignment)
+    assert (week.publish_at.day, lab.due.day) == (24, 28)
 
 
 async def test_publishing_now_holds_a_solution_and_names_it(chat: Chats, clock: Clock) -> None:

@@ -128,6 +128,22 @@ def test_no_order_of_commands_schedules_an_assignment_for_after_its_due_date(cou
     course.accepted("grace", change_week={"week_id": "W1", "item_ids": ["A1"]})
 
 
+@pytest.mark.parametrize(("own_hours", "week_hours"), [(9, 80), (80, 9)])
+def test_nothing_is_on_hold_if_the_earlier_of_two_times_publishes_it(
+    course: Course, own_hours: int, week_hours: int
+) -> None:
+    course.accepted("grace", publish_week={"week_id": "W1", "at": at(START_MS + week_hours * HOUR_MS)})
+    course.accepted("grace", create_assignment=TASK | {"awaited_week_id": "W2"})
+    own = {"item_id": "A1", "state": lms.PUBLICATION_STATE_SCHEDULED, "at": at(START_MS + 9 * HOUR_MS)}
+    course.accepted("grace", set_publication={"items": [own]})
+    course.accepted("grace", change_week={"week_id": "W1", "item_ids": ["A1"]})
+    course.accepted("grace", change_schedule={"scheduled_id": "P1", "at": at(START_MS + own_hours * HOUR_MS)})
+    week, item = course.one("grace", lms.KIND_WEEK, "W1"), course.one("grace", lms.KIND_SCHEDULED, "P1")
+    assert (week.week.stopped, item.scheduled.stopped) == (False, False)
+    wait(course, 10)
+    course.submission("ann", "A1")
+
+
 def test_an_assistant_needs_both_permissions_also_at_the_scheduled_time(course: Course) -> None:
     build(course)
     course.add("tom", lms.ROLE_ASSISTANT)
