@@ -45,9 +45,6 @@ async def test_a_filled_form_comes_back_after_another_action_has_ended_its_card(
 async def test_an_assignment_is_created_and_changed_with_its_forms(site) -> None:
     grace = await site.open("grace", **PHONE, timezone_id="Asia/Tokyo")
     form = grace.page.locator("form.form")
-    # The group is guessed from the title, so the form is followed by a card.
-    staff = site.client.as_user(await sign_in(site.client, "grace"))
-    await staff.set_grade_weights("weights-1", weights_change([GradeGroup(name="Essays", weight=100)]))
     await grace.say("new homework Essay due 3 nov 2037", "Due date")
     await expect(form.get_by_label("Title")).to_have_value("Essay")
     await form.get_by_label("Points").press_sequentially("many")
@@ -77,6 +74,9 @@ async def test_an_assignment_is_created_and_changed_with_its_forms(site) -> None
     await points.fill("20")
     await form.get_by_label("Percent").fill("10")
     await form.get_by_label("Opens: time").fill("23:59")
+    # The form has not shown this group, so a card follows that names it.
+    staff = site.client.as_user(await sign_in(site.client, "grace"))
+    await staff.set_grade_weights("weights-1", weights_change([GradeGroup(name="Essays", weight=100)]))
     card = await grace.press("Publish", "Essays")
     await expect(card).to_contain_text("Tue 3 Nov 2037 18:00 JST; course time: Tue 09:00")
     await expect(card).to_contain_text("task.txt")
@@ -85,8 +85,7 @@ async def test_an_assignment_is_created_and_changed_with_its_forms(site) -> None
     await expect(card.get_by_role("button", name="Confirm")).to_have_count(0)
     await form.get_by_label("Title").fill("Essay 1")
     await form.get_by_label("Opens: time").fill("08:00")
-    await grace.press("Publish", "Publish the assignment “Essay 1”?")
-    await expect(await grace.press("Confirm", "Published Essay 1")).to_contain_text(
+    await expect(await grace.press("Publish", "Published Essay 1")).to_contain_text(
         "Mon 2 Nov 2037 08:00 JST"
     )
     await expect(grace.button("Edit")).to_have_count(0)

@@ -5,7 +5,13 @@ import page from "../../../../vite.config.ts";
 
 const { entryFileNames } = page.build.rolldownOptions.output;
 
+/** The page loads it at once, because a test may use it offline. */
+const script = { tag: "script", attrs: { type: "module", src: "static/probe.js" }, injectTo: "head" };
+
 export default mergeConfig(page, {
+  plugins: [
+    { name: "probe", transformIndexHtml: (_html, { path }) => (path === "/index.html" ? [script] : []) },
+  ],
   build: {
     rolldownOptions: {
       input: { probe: `${import.meta.dirname}/probe.js` },
