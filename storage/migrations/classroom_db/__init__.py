@@ -114,5 +114,5 @@ SCHEMA: Final = Schema(
     first_version=FIRST_SCHEMA_VERSION,
     create=create_version_6,
     migrations=(migrate_to_7, *(partial(_migrate, version) for version in range(8, _NEWEST + 1))),
-    digest="4d44eeec8b4189d4169615380223f7b4583ef524dded73397db14766609420b6",
+    digest="bcdb21d446e106b9097ad0c683d75b2b9f5aa3298b49c8ed3e15120168dffd63",
 )

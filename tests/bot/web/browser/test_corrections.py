@@ -4,7 +4,7 @@ import pytest
 from playwright.async_api import expect
 
 from tests.bot.web.browser.conftest import Site
-from tests.bot.web.browser.tabs import PHONE
+from tests.bot.web.browser.tabs import PHONE, Tab
 from tests.bot.web.documents import Course
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -70,3 +70,26 @@ async def test_the_form_of_rename_has_both_names(site: Site) -> None:
     await root.check_screen("rename-form")
     await root.press("Save", "Linus → linus van Pelt")
     await root.press("Confirm", "Renamed")
+
+
+async def test_a_card_closes_when_another_window_asks_and_choices_leave_no_main_button(site: Site) -> None:
+    notes = await Course(site.client).publish("notes.md", "They nest alone.", "Notes")
+    grace = await site.open("grace", viewport=DESKTOP)
+    await grace.say(f"/withdrawmaterial {notes}", "Withdraw")
+    await grace.press("Withdraw", "Withdrew")
+    await grace.page.goto(f"{grace.url}#materials/{notes}")
+    await grace.view_button("Restore").click()
+    await expect(grace.task).to_contain_text("Restore and publish")
+
+    other = Tab(await grace.page.context.new_page(), grace.url)
+    await other.page.goto(f"{grace.url}#gradebook")
+    await other.choose("Import")
+    grades = text_file("grades.csv", "username,Lab 1\nada,7\n")
+    await other.task.locator("input[type=file]").first.set_input_files(grades)
+    await expect(other.task).to_contain_text("Which assignment")
+    await expect(grace.task).to_have_count(0)
+
+    main_button = other.task.locator(".task-answer .primary")
+    await expect(main_button).to_have_count(0)
+    await other.task.locator("#task-answer").fill("Essay")
+    await expect(main_button).to_have_text("Send")

@@ -37,7 +37,7 @@ import { neighbour } from "./checked_work";
 import { currentQuestion, digits, type Numbered, sharingQuestions } from "./digits";
 import { entrance } from "./entrance";
 import { shownChange, shownPoints, shownScore } from "./points";
-import { followsPile, isLeaving, isSaving, steps } from "./steps";
+import { followsPile, isLeaving, isSaving, sitting, steps } from "./steps";
 import { dropTyped, typedAt } from "./typed";
 
 type OnShow = (mark: { id: string; at: number }) => void;
@@ -441,6 +441,7 @@ function Field({
         inputmode={isNumber && name !== "adjustment" ? "decimal" : undefined}
         placeholder={name === "adjustment" ? "±0" : name === "total" ? "…" : undefined}
         aria-keyshortcuts={shortcut}
+        aria-invalid={sitting.state.refusedField === key}
         readOnly={!isReady()}
         value={typedAt(key)?.words ?? stored}
         onInput={() => typeInField(name, field.current?.value ?? "", stored)}

@@ -46,6 +46,8 @@ const CLOSED = {
   /** It takes the last save back, while the desk shows that save's note. */
   undo: null as { button: string; piece: PieceKeyData; note: string } | null,
   problem: "",
+  /** The key of the field whose content was refused. */
+  refusedField: "",
   /** The bot has refused the last step, perhaps because somebody else has the piece. */
   isRefused: false,
   /** A step that needs the grader's attention before any further key. */
@@ -122,7 +124,7 @@ export function take<Name extends keyof Actions>(
     });
   }
   if (name === "save_piece" && followsPile()) setBookmark({ piece: null });
-  sitting.set({ problem: "", isRefused: false });
+  sitting.set({ problem: "", isRefused: false, refusedField: "" });
   const isTransient = ["open_pile", "open_piece", "leave_piece", "undo"].includes(name);
   void act(name, data, {
     ...options,
@@ -164,7 +166,7 @@ function show(desk: Desk) {
 function open() {
   const { visit, bookmark } = entrance.state;
   const note = { leaves: true, opens: true };
-  sitting.set({ note: "", problem: "", isRefused: false, interruption: null });
+  sitting.set({ note: "", problem: "", isRefused: false, refusedField: "", interruption: null });
   if (visit.block && steps().length === 0) show(visit.block);
   else if (bookmark.piece) take("open_piece", { piece: bookmark.piece }, note);
   else take("open_pile", bookmark.pile, note);
@@ -201,7 +203,7 @@ function settle(step: Step, outcome: Outcome<DeskResult>) {
   const note = result?.note || step.note.receipt;
   if (note) sitting.set({ note });
   if (asks) sitting.set({ interruption: { step, outcome } });
-  else if (refusal) sitting.set({ problem: refusal, isRefused: true });
+  else if (refusal) sitting.set({ problem: refusal, isRefused: true, refusedField: step.note.typed?.key });
   else if (isDecided && saving.next && pieceOf(saving.next) !== pieceOf(result?.desk)) {
     for (const each of stepsFor(saving.next)) dismiss(each);
     const why = _("Your grade is saved. The next submission, {work}, is no longer free to grade.", {

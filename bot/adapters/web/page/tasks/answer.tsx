@@ -104,6 +104,7 @@ export function Answer({
   const addition = prompt.text === "line" ? _("Correction") : _("Text to add");
   const label = prompt.adds ? addition : prompt.label;
   const offersSend = !isEmpty(written()) || (prompt.text && !prompt.adds);
+  const hasChoices = message.buttons.flat().some(({ data }) => data !== prompt.cancel);
   return (
     <form class="field task-answer" onSubmit={onSubmit}>
       {prompt.text && (
@@ -134,7 +135,7 @@ export function Answer({
       {prompt.files && <input ref={picker} type="file" hidden multiple onChange={addFiles} />}
       <div class="buttons">
         {offersSend && (
-          <button class="button primary">
+          <button class={`button ${hasChoices && isEmpty(written()) ? "" : "primary"}`}>
             {prompt.adds && prompt.text === "text" ? _("Add") : _("Send")}
           </button>
         )}

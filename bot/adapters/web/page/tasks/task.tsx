@@ -13,14 +13,14 @@ import { SentMessage, UnsentMessage, Writing } from "../message";
 import { navigation, setTask } from "../navigation";
 import { showResult } from "../notice";
 import { outbox, pressInTask } from "../outbox";
-import type { Message } from "../protocol";
+import type { Message, Prompt } from "../protocol";
 import { openFromMessage, side } from "../side";
 import { useChanges, useStore } from "../store";
 import { _ } from "../texts";
 import { beginView } from "../view";
 import { Answer, type Question } from "./answer";
 import { isSimpleResult, sentencesOf } from "./result";
-import { askingTask, currentStep, messagesOf, mustBeRead } from "./steps";
+import { askingTask, currentStep, messagesOf, mustBeRead, taskOf } from "./steps";
 
 export function Task({ id }: { id: string }) {
   const { writing, failure, secret } = useStore(chat);
@@ -48,7 +48,7 @@ export function Task({ id }: { id: string }) {
   useChanges(chat, (before) => {
     const now = currentStep(id);
     const hasMoved = now.length === 0 && before.messages.some(({ task, own }) => task?.id === id && !own);
-    const isOver = hasMoved || now.at(-1)?.task?.isCancelled;
+    const isOver = hasMoved || now.at(-1)?.task?.isCancelled || isTakenOver(id, before.prompt);
     const [result, ...more] = now.filter(({ own }) => !own);
     const isNew = chat.state.news !== before.news && chat.state.news.some((each) => each.id === result?.id);
     const isDone = isNew && more.length === 0 && isSimpleResult(result);
@@ -139,6 +139,13 @@ function useQuestion(asks: boolean, last: Message | undefined) {
   const isWritten = parked.state.drafts.some(({ to }) => to.key === question?.recipient.key);
   const isUnanswered = last?.id === question?.prompt.message && last?.kind !== "saved";
   return prompt || isWritten || (isUnanswered && question?.recipient.press) ? question : null;
+}
+
+/** Whether another window's task has ended the card of this one. A form stays, and so does what is written. */
+function isTakenOver(task: string, before: Prompt | null) {
+  const asking = askingTask();
+  if (taskOf(before?.message)?.id !== task || !asking || asking.id === task) return false;
+  return formsIn(currentStep(task)).length === 0 && !parked.state.drafts.some(({ to }) => to.isOfTask);
 }
 
 const hasBlock = ({ blocks = [] }: Message, kind: string): boolean =>
