@@ -287,7 +287,8 @@ ANSWER_LATER = replace(ANSWER, text="And then.")
         (
             lms_pb2.EVENT_KIND_USER_RENAMED,
             User(username="lovelace", display_name="Ada", role="student"),
-            "🔔 Your name in this course is now Ada Your user name is lovelace. Use it when you sign in.",
+            "🔔 Your account has been renamed You are Ada, and your user name is lovelace. "
+            "Use it when you sign in.",
         ),
         (
             lms_pb2.EVENT_KIND_SUBMISSION_RECEIVED,

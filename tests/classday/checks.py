@@ -80,7 +80,7 @@ def _scores_in(reply: Reply, people: Mapping[str, Person]) -> dict[tuple[str, st
 _KINDS: Mapping[str, re.Pattern[str]] = {
     "announcement": re.compile(r"(note-\w+)$"),
     "corrected": re.compile(r"(note-\w+)” by .* was corrected"),
-    "renamed": re.compile(r"^Your name in this course is now .*\nYour user name is ([\w.-]+)\."),
+    "renamed": re.compile(r"^Your account has been renamed\nYou are .*, and your user name is ([\w.-]+)\."),
     "term": re.compile(r"^The term .*(ended|started)"),
     "permissions": re.compile(r"\nPermissions: (.+)"),
     "weights": re.compile(r"^How your (course total) is calculated"),

@@ -30,6 +30,7 @@ WITHOUT_LOOKUP = {
     "join who": "nobody is signed in",
     "adduser username": "a new name",
     "rename name": "a new name",
+    "rename newusername": "a new name",
     "download after": "a position in the list, from a button",
     "users who": "the nodes search",
     "team partners": "the nodes search, because students cannot read the class",

@@ -392,7 +392,11 @@ async def list_regrades(chat: Chat, values: RegradesArgs) -> Reply:
     if words and not shown.total:
         return card(nobody_matches(words), *search, buttons=[menu_button("regrades")])
     if not shown.total and instructor:
-        return card(_("No open regrade requests."), buttons=[menu_button("pending")])
+        return card(
+            _("No open regrade requests."),
+            _("Closed ones are with their submissions."),
+            buttons=[menu_button("pending")],
+        )
     if not shown.total:
         return card(_("You have no regrade requests."), buttons=[menu_button("grades")])
     return shown.card(

@@ -10,8 +10,12 @@ from protos import lms_pb2 as lms
 
 @router.notification(User, lms.EVENT_KIND_USER_RENAMED)
 def renamed(event: Event, user: User, calendar: Calendar) -> Notice:
-    headline = _("Your name in this course is now {name}", name=str(user.display_name))  # as stored
-    details = _("Your user name is {username}. Use it when you sign in.", username=user.username)
+    headline = _("Your account has been renamed")
+    details = _(
+        "You are {name}, and your user name is {username}. Use it when you sign in.",
+        name=str(user.display_name),  # as stored
+        username=user.username,
+    )
     return Notice(headline, details)
 
 

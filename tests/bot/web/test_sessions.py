@@ -144,7 +144,7 @@ async def test_a_renamed_user_keeps_the_history(room: Room) -> None:
     for rename in "ada lovelace", "linus torvalds":
         await root.say(f"/rename {rename}")
         await root.press("Confirm")
-    await ada.shows("Your user name is lovelace")
+    await ada.shows("your user name is lovelace")
     await linus.sign_in("torvalds", PEOPLE["linus"].password)
     assert ["/grades" in page.texts for page in (ada, linus)] == [True, True]
 
