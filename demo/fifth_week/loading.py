@@ -333,6 +333,7 @@ class _Loader:
                     f"{request_id}-{post}",
                     NewReply(thread_id=started.item, text=reply["text"], named=reply.get("named")),
                 )
+            for post, reply in enumerate(thread.get("replies", ()), start=1):
                 if "endorsed" in reply:
                     await self._endorse(f"{request_id}-endorse", started.item, post)
 

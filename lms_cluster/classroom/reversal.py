@@ -28,10 +28,10 @@ LIFETIME_MS = UNDO_DAYS * DAY_MS
 
 
 _insert = CompiledStatement(insert_of(Reversal))
-_delete_expired = [
+_delete_expired, _delete_expired_contents = (
     CompiledStatement(table.delete().where((table.log_index <= PARAMETER) | (table.time_ms <= PARAMETER)))
     for table in (Reversal, ReplacedContent)
-]
+)
 
 
 @dataclass(frozen=True, eq=False)
@@ -156,8 +156,9 @@ def store_reversal(command: str, request_id: str, changes: Sequence[Change], con
     """Returns its id. The log index alone could name another write after the restore of a backup."""
     undo_id = hashlib.sha256(f"{context.index} {request_id}".encode()).hexdigest()[:16]
     rows = [(kind.name, [(key, earlier[key], new[key]) for key in earlier]) for kind, earlier, new in changes]
-    for statement in _delete_expired:
-        statement.run(context.index - ENTRIES_MAX, context.now_ms - LIFETIME_MS)
+    expired = context.index - ENTRIES_MAX, context.now_ms - LIFETIME_MS
+    if _delete_expired.run(*expired):
+        _delete_expired_contents.run(*expired)
     encoded = json.dumps(rows, separators=(",", ":"))
     _insert.run(context.index, undo_id, context.author.username, command, encoded, context.now_ms, False)
     return undo_id

@@ -11,10 +11,7 @@ from lms_cluster.classroom.audit import record_action
 from lms_cluster.classroom.autograding.points import follow_persons_grades
 from lms_cluster.classroom.autograding.queue import queue_new_work
 from lms_cluster.classroom.context import ApplyContext
-from lms_cluster.classroom.course.impossible_schedules import (
-    impossible_schedules,
-    require_no_new_impossible_schedule,
-)
+from lms_cluster.classroom.course.impossible_schedules import require_possible_schedules
 from lms_cluster.classroom.deadline_minutes import FOREVER_MS, exact_until
 from lms_cluster.classroom.effect import Effect, find_effects, preview_message
 from lms_cluster.classroom.file_approvals import approve
@@ -258,16 +255,14 @@ def _run_handler(
 ) -> tuple[PostResponse, list[ScoreChange]]:
     is_by_staff = context.signed_in is not None and context.signed_in.is_staff
     disclosures = quiz_disclosures(context.now_ms) if is_by_staff else {}
-    checks_schedules = is_by_staff and context.version >= POSSIBLE_SCHEDULES_VERSION
-    impossible = impossible_schedules() if checks_schedules else {}
     with recording() as touched:
         accepted = handler_for(declared, context.version)(data, context)
         if touched.sources and context.version >= CALCULATIONS_VERSION:
             follow_changes(touched, accepted, context)
     if is_by_staff and context.version >= PUBLICATION_VERSION:
         keep_preparation_silent(context)
-    if checks_schedules:
-        require_no_new_impossible_schedule(impossible)
+    if touched.rescheduled and is_by_staff and context.version >= POSSIBLE_SCHEDULES_VERSION:
+        require_possible_schedules(touched.rescheduled)
     if touched.to_test:
         queue_new_work(touched.to_test, accepted, context)
     if touched.overruled and context.version >= EXERCISES_VERSION:

@@ -199,8 +199,9 @@ class CompiledStatement:
         row: tuple[Any, ...] | None = bound_database().execute_sql(self._sql, values).fetchone()
         return row
 
-    def run(self, *values: object) -> None:
-        bound_database().execute_sql(self._sql, values)
+    def run(self, *values: object) -> int:
+        """Returns the number of changed rows."""
+        return int(bound_database().execute_sql(self._sql, values).rowcount)
 
 
 def insert_of(model: type[BaseModel]) -> Any:

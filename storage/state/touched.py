@@ -1,7 +1,7 @@
 """Records whose grades the statements of a command may affect, so that no command has to say it.
 
-Temporary triggers on the writing connection watch every table that a late penalty or a score depends on.
-They are in no file and change no row.
+Temporary triggers on the writing connection watch every table that a late penalty or a score depends on, and
+those that schedule an assignment. They are in no file and change no row.
 """
 
 from collections.abc import Callable, Iterable, Mapping
@@ -37,6 +37,8 @@ class Touched:
     """For each changed assignment or quiz: its earlier maximum, and whether the best attempt counted."""
     sources: dict[int, set[str | None]] = field(default_factory=dict)
     """By the target of a Calculation: the students whose source has changed. None stands for all."""
+    rescheduled: set[int] = field(default_factory=set)
+    """The numbers of the assignments whose due date or time of publication may be another now."""
 
 
 class _Watch(NamedTuple):
@@ -70,6 +72,7 @@ _RELEASE: Final = (
     "ON g.submission = own.number AND +g.excused "
     "WHERE own.assignment = a.number AND own.student = s.student));"
 )
+_SCHEDULING: Final = ["due_ms", "awaited_week_id", "unpublished_ms", "withdrawn_ms", "on_paper"]
 _HAS_SECTION_DUES: Final = "EXISTS (SELECT 1 FROM section_due)"
 
 _WATCHES: Final = (
@@ -181,6 +184,24 @@ _WATCHES: Final = (
         "OR other.team_submission = coalesce(own.team_submission, own.number) "
         "WHERE own.student = {row}.username;",
         when=_HAS_SECTION_DUES,
+    ),
+    _Watch("assignment", ("INSERT",), "SELECT touch_rescheduled(NEW.number);"),
+    _Watch(
+        "assignment",
+        ("UPDATE",),
+        "SELECT touch_rescheduled(NEW.number);",
+        when=" OR ".join(f"OLD.{column} IS NOT NEW.{column}" for column in _SCHEDULING),
+    ),
+    _Watch(
+        "scheduled",
+        ("INSERT", "UPDATE OF at_ms, item_id", "DELETE"),
+        "SELECT touch_rescheduled(number) FROM assignment WHERE 'A' || number = {row}.item_id;",
+    ),
+    _Watch(
+        "week",
+        ("UPDATE OF publish_ms",),
+        "SELECT touch_rescheduled(number) FROM assignment WHERE awaited_week_id = 'W' || NEW.number;",
+        when="OLD.publish_ms IS NOT NEW.publish_ms",
     ),
 )
 
@@ -303,6 +324,7 @@ _FUNCTIONS: Final[Mapping[str, Callable[..., None]]] = {
     "touch": _touch,
     "touch_scoring": _touch_scoring,
     "touch_source": lambda touched, target, student: touched.sources.setdefault(target, set()).add(student),
+    "touch_rescheduled": lambda touched, assignment: touched.rescheduled.add(assignment),
     "touch_recorded": lambda touched, submission: touched.recorded.add(submission),
     "touch_to_test": lambda touched, submission: touched.to_test.add(submission),
     "touch_overruled": lambda touched, submission: touched.overruled.add(submission),

@@ -12,8 +12,7 @@ from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import facts
 from bot.core.command import Present
-from bot.core.declarations.arg_kinds import TextArg
-from bot.core.declarations.args import Option
+from bot.core.declarations.arg_kinds import ButtonOption, TextArg
 from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.roles import ADMINISTRATORS
@@ -87,8 +86,10 @@ async def preview_renaming(chat: Chat, values: RenameArgs) -> Reply:
         meaning=Meaning(Sort.NEW_NAME),
         replaced_by=("newusername", "fullname"),
     ),
-    Option("fullname", N_("What is their full name?"), _full_name, label=N_("Full name")),
-    Option("newusername", N_("What is the new user name?"), arguments.username, label=N_("User name")),
+    ButtonOption("fullname", _full_name, prompt=N_("What is their full name?"), label=N_("Full name")),
+    ButtonOption(
+        "newusername", arguments.username, prompt=N_("What is the new user name?"), label=N_("User name")
+    ),
     present=_present,
     confirm=Confirmation(preview_renaming),
     title=N_("Rename a user"),

@@ -1,10 +1,10 @@
 """Refuses every command after which an assignment would be due before its scheduled publication.
 
 The due date, the time of the publication and the assignment's week are set by different commands, in any
-order. So the rule compares the state before and after a command.
+order. So the rule checks the assignments that a command has touched.
 """
 
-from collections.abc import Container
+from collections.abc import Collection
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.course.assignment_publication import is_due_before
@@ -42,9 +42,10 @@ def impossible_schedules() -> dict[str, int]:
     return found
 
 
-def require_no_new_impossible_schedule(before: Container[str]) -> None:
-    """An earlier release may have left some, which must not block other commands. Raises LmsError
-    DUE_BEFORE_SCHEDULE."""
+def require_possible_schedules(assignments: Collection[int]) -> None:
+    """An earlier release may have left other impossible ones, which must not block a command. Raises
+    LmsError DUE_BEFORE_SCHEDULE."""
+    changed = {ids.ASSIGNMENT.id(number) for number in assignments}
     for id_, at_ms in impossible_schedules().items():
-        if id_ not in before:
+        if id_ in changed:
             raise lms_error("DUE_BEFORE_SCHEDULE", opens=utc(at_ms))

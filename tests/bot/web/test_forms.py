@@ -111,7 +111,7 @@ WITHOUT_FORM = {
     "exportstudents materials outstanding pending progress questions regrades stats students "
     "submissions teams",
     "They take one text or file for an item.": "answer answergap ask correct followup "
-    "importgrades personal post regrade resolve reveal submit thread",
+    "importgrades importusers personal post regrade resolve reveal submit thread",
     "They do one thing at a time to an item of a list.": "addtime approve assistants hidegrades publish "
     "release scheduled",
     "A button gives all but one value.": "reviewgrades",
