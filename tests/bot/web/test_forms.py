@@ -313,8 +313,8 @@ async def test_all_errors_come_back_at_their_fields_with_the_words_and_files(roo
         "rubric": "Must add up to 5 points, you sent 1.",
     }
     assert column(refused, "value") == words
-    card = await submit(grace, refused, (file,), title="Essay", points="5", due=DUE, opens="2037-11-01")
-    assert "23:59" in text_of(card)
+    card = await submit(grace, refused, (file,), title="Essay", points="5", due=DUE, paper="yes")
+    assert "Students get the files with their grade" in text_of(card)
     assert "task.txt" in text_of(card)
     assert len(grace.messages) == before
 
