@@ -39,6 +39,12 @@ _DISPLAY_IN_LIST = """() => {
     registration.getNotifications = async () => shown;
 }"""
 _SHOWN = "async () => (await registration.getNotifications()).map(({body}) => body)"
+_HAS_NO_TAP = """() => {
+  const offered = [];
+  const source = { postMessage: (tap) => offered.push(tap) };
+  self.dispatchEvent(Object.assign(new Event("message"), { data: { tap: "wanted" }, source }));
+  return offered.length === 0;
+}"""
 _TAP = """async () => {
     const [notification] = await registration.getNotifications();
     dispatchEvent(Object.assign(new Event("notificationclick"), {
@@ -127,9 +133,10 @@ async def test_a_closed_page_is_notified_and_an_expired_subscription_is_replaced
     await page.goto(tab.url)
     first_request = await asyncio.wait_for(held.get(), SECONDS_MAX)
     await worker.evaluate(_TAP)
+    assert not await worker.evaluate(_HAS_NO_TAP)
     await first_request.continue_()
     await expect(page).to_have_url(announcement)
-    await eventually(lambda: worker.evaluate("waitingTap === undefined"))
+    await eventually(lambda: worker.evaluate(_HAS_NO_TAP))
 
     await tab.resize({"width": 1366, "height": 768})
     await page.goto(f"{tab.url}#device")

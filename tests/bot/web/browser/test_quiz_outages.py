@@ -18,7 +18,7 @@ from tests.bot.web.client import text_of
 from tests.solo.classroom import seated
 from tests.waiting import eventually
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.asyncio(loop_scope="module"), pytest.mark.usefixtures("probe")]
 
 TEXTS = {0: "Two majorities overlap.", 1: "leader", 4: "By votes. " * 300}
 KEPT = "Your instructors have it"
@@ -215,7 +215,6 @@ async def test_a_refused_text_goes_into_the_message_box_when_its_field_is_gone(s
 
 @pytest.mark.long
 @pytest.mark.parametrize("characters", [pytest.param(19_000, marks=pytest.mark.long), 21_000])
-@pytest.mark.usefixtures("probe")
 async def test_an_offline_text_that_is_too_long_outlives_reloads(site, monkeypatch, characters) -> None:
     """The nodes refuse the shorter text, and the page the longer one."""
     monkeypatch.setattr(late_answers, "QUIZ_HELD_CHARACTERS_MAX", 10_000)
