@@ -330,14 +330,10 @@ case "$command" in
     generate)
         need dev
         # Each one needs the files of those before it.
-        for module in protos bot.tools.generate_values bot.tools.generate_actions lms_cluster.generate bot.tools.generate tests.docs; do
+        for module in protos bot.tools.generate_values bot.tools.generate_actions lms_cluster.generate bot.tools.generate tests.docs bot.tools.generate_bundle; do
             echo "== $module"
             .venv/bin/python -m "$module"
         done
-        echo "== the page's bundle"
-        command -v npm >/dev/null || fail "The page's bundle was not built. If you have changed the page, install Node.js 26 and run this again."
-        [ ! package-lock.json -nt node_modules/.package-lock.json ] || npm ci --ignore-scripts --no-audit --no-fund
-        npm run --silent build
         ;;
     help | -h | --help) usage ;;
     *) echo "cluster.sh: unknown command $command" >&2; usage >&2; exit 2 ;;

@@ -104,7 +104,7 @@ async def test_a_renamed_user_gets_every_notification_once(bot: Bot, feed: Feed)
     feed.announce("after")
     await eventually(lambda: bot.store.notified("c1", "lovelace").cursor == "3")
     assert bot.store.load("c1").username == "lovelace"
-    assert [words.partition(" ")[0] for words in bot.told] == ["before", "Your", "after"]
+    assert [words.partition(" ")[0] for words in bot.told] == ["before", "You", "after"]
 
 
 async def test_notifications_go_on_under_the_new_username_after_a_sign_in(bot: Bot, feed: Feed) -> None:
