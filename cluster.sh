@@ -330,7 +330,7 @@ case "$command" in
     generate)
         need dev
         # Each one needs the files of those before it.
-        for module in protos bot.tools.generate_values bot.tools.generate_actions lms_cluster.generate bot.tools.generate tests.docs bot.tools.generate_bundle; do
+        for module in protos bot.tools.generate_values bot.tools.generate_actions bot.tools.generate_bundle lms_cluster.generate bot.tools.generate tests.docs; do
             echo "== $module"
             .venv/bin/python -m "$module"
         done
