@@ -440,7 +440,7 @@ class PasswordArgs(TypedDict):
     SIGNED_IN,
     PasswordArg(
         "old_password",
-        N_("What is your current password?"),
+        N_("What is your current password? If you have forgotten it, ask an administrator."),
         parse=arguments.password_or_none,
         known=_no_password_yet,
     ),
