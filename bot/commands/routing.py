@@ -1,22 +1,23 @@
 """How a package of `bot.commands` declares its commands and notifications, and how they are found."""
 
 import pkgutil
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cache
 from importlib import import_module
 from typing import Any, TypedDict, Unpack
 
 from bot.chat import Chat
-from bot.client import Event
+from bot.client import Assignment, Event
 from bot.commands.topics import Topic
 from bot.core.command import Command, Present, Run, SubmitLabel
 from bot.core.dates import Calendar
 from bot.core.declarations.actions import Action, Adapt, Perform
-from bot.core.declarations.args import Arg, Declared
+from bot.core.declarations.args import Arg, Declared, Words
 from bot.core.declarations.collecting import DraftCollector
 from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.listeners import Listener, RecipientName, Subject
+from bot.core.declarations.understanding import Suitability
 from bot.core.i18n import LazyText
 from bot.core.messages import (
     Button,
@@ -29,6 +30,9 @@ from bot.core.richtext import Text
 from bot.replies import button
 from protos.lms_pb2 import EventKind
 from protos.rules.topics import TOPIC_OF_EVENT
+lazy from bot.understanding.tags import Span
+lazy from bot.understanding.values.probes import Probe
+lazy from bot.understanding.values.slot import Job
 
 AnyArg = Arg | Callable[[Calendar], Arg]
 """An argument with a date is a function of the course's calendar."""
@@ -75,6 +79,9 @@ class Options(TypedDict, total=False):
     submit_label: SubmitLabel
     subject: Subject
     recipient: RecipientName
+    sentence_tags: Callable[[Probe, list[Span]], Awaitable[list[Span]]]
+    sentence_row: Callable[[Job, dict[str, str]], Awaitable[None]]
+    sentence_fit: Callable[[Chat, Words, Sequence[Assignment]], Awaitable[Suitability]]
     only_shows: Callable[[Chat, Declared], bool]
     sentence_card: Callable[[Chat, Declared], Awaitable[Reply | None]]
     begun_by_question: bool

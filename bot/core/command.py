@@ -5,12 +5,13 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from bot.core.declarations.arg_kinds import ButtonOption, SecretArg, TextArg
-from bot.core.declarations.args import Arg, Declared
+from bot.core.declarations.args import Arg, Declared, Words
 from bot.core.declarations.collecting import DraftCollector
 from bot.core.declarations.confirmation import ALWAYS, AmendableConfirmation, Confirmation
 from bot.core.declarations.inputs import Rows
 from bot.core.declarations.listeners import AnswerListener, Listener, RecipientName, Subject
 from bot.core.declarations.running_chat import AnyChat
+from bot.core.declarations.understanding import Suitability
 from bot.core.i18n import LazyText
 from bot.core.messages import Reply, Role, StreamedReply
 
@@ -79,6 +80,12 @@ class Command:
     """Returns a name such as "Regrade request for Lab 2". Default: the subject, or the title and the item."""
 
     # If a plain message has started it
+    sentence_tags: Callable[[Any, Any], Awaitable[Any]] | None = None
+    """Gets a `Probe` and the tagged spans, and returns the spans to read."""
+    sentence_row: Callable[[Any, dict[str, str]], Awaitable[None]] | None = None
+    """Gets the `Job` and each row of words that was read. It can change the row, or refuse the job."""
+    sentence_fit: Callable[[Any, Words, Any], Awaitable[Suitability]] | None = None
+    """Gets the chat, the words, and the assignments among them."""
     only_shows: Callable[[Any, Declared], bool] | None = None
     """Whether it changes nothing with these values. It then runs without a card."""
     sentence_card: Callable[[Any, Declared], Awaitable[Reply | None]] | None = None

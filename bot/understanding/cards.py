@@ -6,6 +6,7 @@ from typing import Any
 from bot.arguments import USERNAME, is_item_id
 from bot.chat import Chat
 from bot.client import User
+from bot.commands.grading.grade_sentences import stored_points
 from bot.core import phrases
 from bot.core.blocks import FactPair, facts
 from bot.core.chat_state import Dialog
@@ -23,7 +24,6 @@ from bot.core.turn.dialog_steps import FOLLOW_UP, values
 from bot.core.turn.read_only_chat import ReadOnlyChat
 from bot.replies import card
 from bot.understanding.intents import Intent, family, intents
-from bot.understanding.stored_grades import stored_points
 
 TEXT_CHARACTERS_MAX = 2_000
 _LABELS = {

@@ -3,7 +3,7 @@ nor what state they are in."""
 
 from bot.client import Grade
 from bot.core.declarations.meanings import Sort
-from bot.core.declarations.understanding import Reading, Sense
+from bot.core.declarations.understanding import Reading, Sense, Suitability
 from bot.core.errors import unless_failed
 from bot.understanding.course_words import NameKind
 from bot.understanding.guess import FLOOR, REGRADE, Guess
@@ -12,7 +12,6 @@ from bot.understanding.message import Message
 from bot.understanding.values.implied import assignments_named_in
 from bot.understanding.values.readers import meaning_of
 from bot.understanding.values.slot import Source
-from bot.understanding.values.timely_work import is_impossible
 
 CANDIDATES = 3
 RIVAL_MIN = 0.01
@@ -35,13 +34,13 @@ async def best_reading(message: Message, whole: Guess) -> Reading | None:
     first = await message.reading(whole)
     if first is None or first.sense is not Sense.COMMAND or not first.intent or not whole.is_staff:
         return first
-    score = whole.probability * _fit(message, first)
+    score = whole.probability * await _fit(message, first)
     for name, share in whole.request.ranked[1:CANDIDATES]:
         if family(name) in {NONE, QUESTION} or share <= RIVAL_MIN:
             continue
         if share > score * (WITHOUT_REFERENT if _explains_pronoun(message, whole, first, name) else 1):
             rival = await message.reading(whole, name)
-            if rival and _may_replace(message, first, rival):
+            if rival and await _may_replace(message, first, rival):
                 return rival
     return first
 
@@ -57,9 +56,9 @@ def _explains_pronoun(message: Message, whole: Guess, first: Reading, rival: str
     return any(span.tag == "assignment=that" and span.start in places for span in spans)
 
 
-def _may_replace(message: Message, first: Reading, rival: Reading) -> bool:
+async def _may_replace(message: Message, first: Reading, rival: Reading) -> bool:
     """A text takes any words, so it is no sign of a better fit. And a doubt must not lead to a write."""
-    if rival.sense is not Sense.COMMAND or not rival.intent or rival.unused or _fit(message, rival) < 1:
+    if rival.sense is not Sense.COMMAND or not rival.intent or rival.unused or await _fit(message, rival) < 1:
         return False
     args = message.chat.registry.commands[rival.command].args
     has_text = any(arg.name in rival.words and meaning_of(arg).sort is Sort.TEXT for arg in args)
@@ -75,11 +74,11 @@ def _may_replace(message: Message, first: Reading, rival: Reading) -> bool:
     return not has_text and takes_unused and (bool(said) or not intents()[rival.intent].saves)
 
 
-def _fit(message: Message, reading: Reading) -> float:
-    named = (each for each in message.course.assignments if each.id in reading.words.values())
-    if any(is_impossible(reading.command, each) for each in named):
-        return IMPOSSIBLE
+async def _fit(message: Message, reading: Reading) -> float:
     command = message.chat.registry.commands[reading.command]
+    source = Source(message.chat, message.course, message.text)
+    if await source.suitability(command, reading.words) is Suitability.IMPOSSIBLE:
+        return IMPOSSIBLE
     needed = (arg for arg in command.args if arg.required and meaning_of(arg).sort is Sort.ITEM)
     lacks_item = any(reading.words.keys().isdisjoint((arg.name, *arg.replaced_by)) for arg in needed)
     return FLAWED if (reading.unused or lacks_item) and not intents()[reading.intent].saves else 1.0

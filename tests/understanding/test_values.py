@@ -24,7 +24,7 @@ from bot.understanding.intents import Intent, Template, intents
 from bot.understanding.tags import GENERAL_TAGS, REFERENCES, Span
 from bot.understanding.values import Source, fill
 from bot.understanding.values.names import items_like, series_like
-from bot.understanding.values.readers import READERS, meaning_of
+from bot.understanding.values.readers import meaning_of, reader_of, reads
 from documents.language.names import Item
 from documents.language.person_names import people_nicknamed
 from tests.understanding.course import Course
@@ -545,11 +545,11 @@ def _messages() -> Iterator[tuple[Intent, str, list[Span]]]:
 def _has_reader(command: str, span: Span) -> bool:
     if (arg := commands()[command].arg(span.arg)) is None:
         return span.arg in GENERAL_TAGS
-    sort = meaning_of(arg).sort
+    sort, reader = meaning_of(arg).sort, reader_of(meaning_of(arg))
     if span.fixed in REFERENCES and not span.part:
         is_word = (sort is Sort.WORD or span.fixed == "all") and arg.takes(span.fixed)
-        return is_word or span.fixed in READERS[sort].references.split()
-    return READERS[sort].reads(span) or span.tag in CANNOT_BE_TYPED
+        return is_word or span.fixed in reader.references.split()
+    return reads(reader, span) or span.tag in CANNOT_BE_TYPED
 
 
 @pytest.mark.slow
@@ -564,7 +564,7 @@ async def test_every_tag_of_the_examples_has_a_reader_that_saves_nothing(course:
             source = student if intent.roles == {Role.STUDENT} else staff
             assert (await fill(replace(source, text=text), template, spans)).rows
     assert sorted((name, tag) for name, tag in seen if not _has_reader(name, Span(tag, 0, 0))) == []
-    assert READERS.keys() == set(Sort)
+    assert all(reader_of(meaning_of(arg)) for each in commands().values() for arg in each.args if arg.is_word)
     assert not course.saved
 
 

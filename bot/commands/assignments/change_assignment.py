@@ -7,6 +7,7 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.arguments.assignment_rules import rubric_text, with_moved_ratings
+from bot.arguments.timely_work import on_open_work
 from bot.arguments.total_groups import find_group
 from bot.chat import Chat
 from bot.client import (
@@ -292,6 +293,7 @@ def _group_option(calendar: Calendar) -> Arg:
     present=_present,
     confirm=AmendableConfirmation(preview_change, amend=choose_rescoring, by_buttons=True),
     title=N_("Assignment settings"),
+    sentence_fit=on_open_work,
 )
 async def change_assignment(chat: Chat, values: ChangeAssignmentArgs) -> Reply:
     receipt = await send_change(chat, chat.lms, values[PREPARED], "value" if values["field"] else "")

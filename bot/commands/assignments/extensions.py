@@ -10,6 +10,7 @@ from bot import arguments
 from bot.arguments import people, student_lists
 from bot.arguments.assignment_rules import refusal
 from bot.arguments.people import student_name
+from bot.arguments.timely_work import on_open_work
 from bot.chat import Chat
 from bot.client import (
     Access,
@@ -244,6 +245,7 @@ def _too_early(chat: Chat, assignment: Assignment, given: datetime, class_due: d
     confirm=Confirmation(preview_extension),
     title=N_("Extension"),
     submit_label=N_("Grant"),
+    sentence_fit=on_open_work,
 )
 async def extend(chat: Chat, values: ExtendArgs) -> Reply:
     due = await new_due(chat, values)

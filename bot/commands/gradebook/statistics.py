@@ -6,6 +6,7 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.arguments.sections import SECTION, by_section
+from bot.arguments.timely_work import on_grades
 from bot.chat import Chat
 from bot.client import ListSlice, Submission
 from bot.commands.assignments.assignments import (
@@ -49,6 +50,7 @@ class StatsArgs(TypedDict):
     ),
     SECTION,
     title=N_("Statistics"),
+    sentence_fit=on_grades,
 )
 @by_section("stats")
 async def show_statistics(chat: Chat, values: StatsArgs) -> Reply:

@@ -5,6 +5,7 @@ from collections.abc import Sequence
 from dataclasses import asdict, replace
 
 from bot import arguments
+from bot.arguments.timely_work import on_grades
 from bot.arguments.titles import original_id
 from bot.chat import Chat
 from bot.client import Assignment, Comment, CommentChange, Deduction, Grade, Submission
@@ -110,6 +111,7 @@ async def _present(chat: Chat, values: DeductionsArgs) -> Present | None:
     confirm=Confirmation(preview_change, when=N_("Asks for confirmation before it changes a comment.")),
     present=_present,
     label=N_("Deductions"),
+    sentence_fit=on_grades,
 )
 async def deductions(chat: Chat, values: DeductionsArgs) -> Reply:
     if is_change(values):

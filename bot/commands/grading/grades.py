@@ -8,6 +8,7 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.arguments.sections import SECTION, by_section
+from bot.arguments.timely_work import on_grades
 from bot.arguments.titles import work_label
 from bot.chat import Chat
 from bot.client import (
@@ -99,6 +100,7 @@ class GradesArgs(own_selection.OwnConditions):
     aside=True,
     lists=("assignments",),
     label=N_("My grades"),
+    sentence_fit=on_grades,
 )
 async def list_grades(chat: Chat, values: GradesArgs) -> Reply:
     wanted = values["assignment"]
@@ -310,6 +312,7 @@ class RegradeArgs(TypedDict):
     lists=("grades",),
     recipient=with_item(lambda item: _("Regrade request for {item}", item=item)),
     title=N_("Regrade request"),
+    sentence_fit=on_grades,
 )
 async def request_regrade(chat: Chat, values: RegradeArgs) -> Reply:
     receipt = await chat.lms.post(

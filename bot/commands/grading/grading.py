@@ -6,6 +6,7 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.arguments.sections import SECTION, by_section
+from bot.arguments.timely_work import on_grades
 from bot.arguments.titles import numbered_label, original_id, submission_label, work_label
 from bot.chat import Chat
 from bot.client import Assignment, Autograder, File, Grade, ListSlice, LmsError, Receipt, Submission
@@ -13,6 +14,7 @@ from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
 from bot.commands.assignments.staff_tasks import drafts_of
 from bot.commands.grading import router
+from bot.commands.grading.grade_sentences import FEEDBACK
 from bot.commands.grading.graded_work import (
     GRADED_WORK,
     WorkSoFar,
@@ -300,6 +302,11 @@ async def _attachments(chat: Chat, values: WithFiles) -> Sequence[File]:
     return () if REHEARSING.get() else await upload_files(chat, values["files"])
 
 
+def _feedback_arg(name: str) -> Arg:
+    text = arguments.text_arg(name, N_("What is your feedback?"), FEEDBACK_CHARACTERS_MAX, required=False)
+    return replace(text, meaning=FEEDBACK)
+
+
 @router.command(
     "feedback",
     N_("add feedback to a grade, as text or files"),
@@ -313,7 +320,7 @@ async def _attachments(chat: Chat, values: WithFiles) -> Sequence[File]:
     ),
     VERSION_FOR_FEEDBACK.arg(_versions_for_feedback),
     points_arg(required=False),
-    arguments.text_arg("text", N_("What is your feedback?"), FEEDBACK_CHARACTERS_MAX, required=False),
+    _feedback_arg("text"),
     OptionalFiles("files", FEEDBACK_OR_FILES_PROMPT),
     subject=GRADED_WORK,
     lists=("submissions",),
@@ -393,6 +400,7 @@ class PendingArgs(TypedDict):
     aside=True,
     label=N_("To grade"),
     only_shows=lambda chat, values: not values["divide"],
+    sentence_fit=on_grades,
 )
 @by_section("pending", unless=("divide",))
 async def pending(chat: Chat, values: PendingArgs) -> Reply:
@@ -527,7 +535,7 @@ class _OverwrittenGrade(VersionOption):
     work_arg(_ungraded),
     points_arg(required=True),
     _OverwrittenGrade.like(VERSION_TO_OVERWRITE.arg(_versions_to_overwrite)),
-    arguments.text_arg("feedback", N_("What is your feedback?"), FEEDBACK_CHARACTERS_MAX, required=False),
+    _feedback_arg("feedback"),
     OptionalFiles("files", FEEDBACK_OR_FILES_PROMPT, unasked=True),
     subject=GRADED_WORK,
     lists=("pending",),

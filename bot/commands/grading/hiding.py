@@ -6,6 +6,7 @@ from typing import TypedDict
 from bot import arguments
 from bot.arguments.sections import SECTION, by_section
 from bot.arguments.student_lists import STUDENT_LIST, names_of
+from bot.arguments.timely_work import on_grades
 from bot.chat import Chat
 from bot.client import Assignment, HiddenGrades, NewGradeHiding, Submission
 from bot.commands.assignments.assignments import find_assignment
@@ -106,6 +107,7 @@ async def _assignment_choices(chat: Chat, values: object) -> list[Choice]:
     confirm=Confirmation(preview_hiding, label=N_("Hide")),
     lists=("pending",),
     title=N_("Hide grades"),
+    sentence_fit=on_grades,
 )
 @by_section("hidegrades", unless=("students",))
 async def hide_grades(chat: Chat, values: HideArgs) -> Reply:

@@ -7,6 +7,7 @@ from typing import TypedDict
 from bot.arguments.all_assignments import ALL, all_choice, or_all
 from bot.arguments.assignment_rules import refusal
 from bot.arguments.sections import SECTION, by_section
+from bot.arguments.timely_work import on_grades, on_open_work
 from bot.chat import Chat
 from bot.client import CellState, ImportedGrade, Selection, StudentList, StudentRow, User
 from bot.commands.assignments import sent_earlier
@@ -55,6 +56,7 @@ class OutstandingArgs(TypedDict):
     PAGE,
     NAME_SEARCH,
     title=N_("Not handed in"),
+    sentence_fit=on_open_work,
 )
 @by_section("outstanding")
 async def list_outstanding(chat: Chat, values: OutstandingArgs) -> Reply:
@@ -178,6 +180,7 @@ async def _choices(chat: Chat, values: object) -> list[Choice]:
     SECTION,
     confirm=Confirmation(preview_missing, label=N_("Give 0 points")),
     title=N_("Missing work"),
+    sentence_fit=on_grades,
 )
 @by_section("missing")
 async def grade_missing_work(chat: Chat, values: MissingArgs) -> Reply:

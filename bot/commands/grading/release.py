@@ -7,6 +7,7 @@ from typing import TypedDict
 from bot import arguments
 from bot.arguments.all_assignments import ALL, all_choice, or_all
 from bot.arguments.sections import SECTION, by_section
+from bot.arguments.timely_work import on_grades
 from bot.chat import Chat
 from bot.client import Assignment, Autograder, Grade, LmsError
 from bot.commands.assignments import sent_earlier
@@ -216,6 +217,7 @@ async def _versions(chat: Chat, values: ReleaseArgs) -> list[Choice]:
     ),
     lists=("pending",),
     title=N_("Release grades"),
+    sentence_fit=on_grades,
 )
 async def release(chat: Chat, values: ReleaseArgs) -> Reply:
     return await (_release_one if values["item"].startswith("S") else _release_all)(chat, values)

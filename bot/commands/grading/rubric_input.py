@@ -20,12 +20,12 @@ from bot.client import (
     RubricScore,
     Submission,
 )
+from bot.commands.grading.grade_sentences import MARKS
 from bot.commands.grading.graded_work import submission_of_work
 from bot.commands.submissions.submissions import essays_wait
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.declarations.args import Arg, PartQuestion
-from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _, decimal
 from bot.core.parsing.grader_words import DEDUCTION, NUMBER_IN_WORDS, leaves_points_alone
@@ -408,7 +408,7 @@ def points_arg(*, required: bool) -> Arg:
         named=not required,
         goes_on=marks_continue,
         parts=_next_question,
-        meaning=Meaning(Sort.MARKS),
+        meaning=MARKS,
     )
 
 

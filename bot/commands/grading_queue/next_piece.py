@@ -5,6 +5,7 @@ from dataclasses import replace
 from bot import arguments
 from bot.arguments.piece_scope import Scope, part_number, submission_in
 from bot.arguments.sections import SECTION, chosen_sections, keep_section_in_buttons
+from bot.arguments.timely_work import on_grades
 from bot.chat import Chat
 from bot.client import Assignment, LmsError, Submission
 from bot.commands.assignments.assignments import ASSIGNMENT
@@ -71,6 +72,7 @@ keep_section_in_buttons(COMMAND, unless=("submission=", "request=", "others=", "
     subject=replace(GRADED_WORK, args=("submission", "of"), name=opening.name_of_work),
     lists=("pending",),
     label=N_("Start grading"),
+    sentence_fit=on_grades,
 )
 async def grade_next(chat: Chat, values: GradeNextArgs) -> Reply:
     if values["names"]:

@@ -12,7 +12,8 @@ from bot.client import Assignment, Material, NewWeekChange, PublicationState, Sc
 from bot.client.weeks import week_id
 from bot.commands.assignments.assignment_lines import assignment_row, own_work
 from bot.commands.materials.item_kinds import item_columns, kind_of, with_cells
-from bot.commands.materials.overview import Group, groups_of, material_row
+from bot.commands.materials.overview import material_row
+from bot.content.week_groups import Group, groups_of
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Column, Row, Tone
 from bot.core.i18n import _, ngettext

@@ -33,11 +33,12 @@ from bot.commands.announcements.news import (
 from bot.commands.assignments.assignment_lines import OwnWork, assignment_row, urgent_badge, with_held_work
 from bot.commands.assignments.rating_links import owed_ratings, ratings_to_do
 from bot.commands.course.terms import latest_term_name
-from bot.commands.materials.overview import current_week, material_row
+from bot.commands.materials.overview import material_row
 from bot.commands.overview.hints import hints_for
 from bot.commands.overview.kept import Kept
 from bot.commands.overview.layout import overview_reply
 from bot.commands.routing import menu_button
+from bot.content.week_groups import current_week
 from bot.core.blocks import Badge, Listing, Row, Tone
 from bot.core.dates import elapsed
 from bot.core.declarations.overview import Place, Screen

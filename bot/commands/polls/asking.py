@@ -14,6 +14,7 @@ from bot.commands.polls import router
 from bot.commands.polls.cards import Step, page_address, poll_card, poll_row, prepared_card, prepared_row
 from bot.commands.polls.choices import without_choices
 from bot.commands.polls.fields import CHOICES, PREPARED_ID, PREPARED_LETTER, QUESTION, Asked
+from bot.commands.polls.poll_sentences import with_whole_question
 from bot.commands.routing import menu_button
 from bot.content.quiz_formats.display import question_title
 from bot.core.bad_values import BadValue
@@ -62,6 +63,7 @@ async def _usual_choices(chat: Chat, values: object) -> list[Choice]:
     PAGE,
     ButtonOption("prepared", PREPARED_ID),
     label=N_("New poll"),
+    sentence_tags=with_whole_question,
 )
 async def open_poll(chat: Chat, values: PollArgs) -> Reply:
     sections = await chosen_sections(chat, values["section"])

@@ -9,6 +9,7 @@ from bot.commands.polls import router
 from bot.commands.polls.cards import prepared_card
 from bot.commands.polls.choices import split_sentence, typed_choices, without_choices
 from bot.commands.polls.fields import CHOICES, PREPARED_ID, QUESTION
+from bot.commands.polls.poll_sentences import with_whole_question
 from bot.commands.routing import menu_button
 from bot.content.polls import with_choices
 from bot.content.quiz_formats.display import question_title
@@ -39,6 +40,7 @@ class PrepareArgs(TypedDict):
     CHOICES,
     label=N_("Prepare a poll"),
     submit_label=N_("Save and preview"),
+    sentence_tags=with_whole_question,
 )
 async def prepare_poll(chat: Chat, values: PrepareArgs) -> Reply:
     choices = values["choices"]
@@ -84,6 +86,7 @@ async def _present(chat: Chat, values: WhichPoll) -> Present:
     only_shows=lambda chat, values: not (values["question"] or values["choices"]),
     lists=("polls",),
     label=N_("Edit the poll"),
+    sentence_tags=with_whole_question,
 )
 async def change_poll(chat: Chat, values: ChangeArgs) -> Reply:
     text, choices = values["question"] or "", values["choices"] or ()

@@ -8,6 +8,7 @@ from functools import partial
 from typing import TypedDict
 
 from bot import arguments
+from bot.arguments.timely_work import on_open_work
 from bot.chat import Chat
 from bot.client import Assignment, NewThread, NewTimeRequest, Thread, ThreadAudience
 from bot.commands.assignments.assignments import find_assignment, require_not_withdrawn
@@ -167,6 +168,7 @@ async def preview_request(chat: Chat, values: MoreTimeArgs) -> Reply:
     confirm=Confirmation(preview_request, label=N_("Send")),
     label=N_("Ask for more time"),
     recipient=with_item(lambda item: _("Request for more time for {item}", item=item)),
+    sentence_fit=on_open_work,
 )
 async def request_time(chat: Chat, values: MoreTimeArgs) -> Reply:
     text = values["text"] or ""

@@ -6,6 +6,7 @@ from typing import TypedDict
 from bot import arguments
 from bot.arguments.sections import chosen_sections
 from bot.arguments.student_lists import STUDENT_LIST, names_of
+from bot.arguments.timely_work import on_open_work
 from bot.chat import Chat
 from bot.client import LmsError, NewStaffMessage, User
 from bot.commands.questions import router
@@ -88,6 +89,7 @@ async def preview_message(chat: Chat, values: MessageArgs) -> Reply:
     label=N_("Write to students"),
     title=N_("Private message"),
     recipient=lambda words, item: _("Private message"),
+    sentence_fit=on_open_work,
 )
 async def send_message(chat: Chat, values: MessageArgs) -> Reply:
     names = await names_of(chat, values["students"])

@@ -7,6 +7,7 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.arguments import people
+from bot.arguments.timely_work import on_open_work
 from bot.chat import Chat
 from bot.client import Assignment, ExtraTime, NewAddedTime, NewExtraTime, TimedAttempt
 from bot.commands.assignments.assignments import ASSIGNMENT
@@ -89,6 +90,7 @@ async def _preview_minutes(chat: Chat, values: AddTimeArgs) -> Reply | None:
     ButtonOption("lost", arguments.yes_or_no),
     confirm=Confirmation(_preview_minutes, when=N_("Asks before it adds minutes.")),
     title=N_("More minutes"),
+    sentence_fit=on_open_work,
 )
 async def add_time(chat: Chat, values: AddTimeArgs) -> Reply:
     quiz, minutes, student = values["assignment"], values["minutes"], values["student"] or ""

@@ -8,6 +8,7 @@ from datetime import datetime
 from typing import TypedDict
 
 from bot import arguments
+from bot.arguments.timely_work import on_open_work
 from bot.chat import Chat
 from bot.client import (
     Assignment,
@@ -366,6 +367,7 @@ async def _current_questions(chat: Chat, values: ChangeQuizArgs) -> PartQuestion
     present=_present,
     confirm=AmendableConfirmation(preview_change, amend=choose_rescoring, by_buttons=True),
     title=N_("Quiz questions"),
+    sentence_fit=on_open_work,
 )
 async def change_quiz(chat: Chat, values: ChangeQuizArgs) -> Reply:
     receipt = await send_change(chat, chat.lms, values[PREPARED], "questions")

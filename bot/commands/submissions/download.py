@@ -6,6 +6,7 @@ from typing import TypedDict
 from bot import arguments
 from bot.arguments import people
 from bot.arguments.sections import SECTION, by_section
+from bot.arguments.timely_work import on_grades
 from bot.chat import Chat
 from bot.client import Assignment, Grade, Submission, User
 from bot.commands.assignments.assignments import (
@@ -64,6 +65,7 @@ class DownloadArgs(TypedDict):
     SECTION,
     lists=("assignments",),
     title=N_("Download submissions"),
+    sentence_fit=on_grades,
 )
 @by_section("download", unless=("mine",))
 async def download(chat: Chat, values: DownloadArgs) -> Reply:

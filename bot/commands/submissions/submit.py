@@ -7,6 +7,7 @@ from typing import NotRequired
 
 from bot import arguments
 from bot.arguments import assignment_rules
+from bot.arguments.timely_work import on_open_work
 from bot.chat import Chat
 from bot.client import Assignment, Receipt, Submission
 from bot.commands.assignments import sent_earlier
@@ -161,6 +162,7 @@ class _OpenAssignment(Arg):
     listener=_UntilClosed(),
     recipient=with_item(lambda item: _("Your work for {item}", item=item)),
     title=N_("Your work"),
+    sentence_fit=on_open_work,
 )
 async def submit(chat: Chat, values: SubmitArgs) -> Reply:
     unreadable = await unreadable_pictures(chat, values["files"])

@@ -12,6 +12,7 @@ from typing import TypedDict
 from bot import arguments
 from bot.arguments.people import require_student, student_names
 from bot.arguments.sections import SECTION, by_section
+from bot.arguments.timely_work import on_open_work
 from bot.arguments.titles import id_of, items_of
 from bot.chat import Chat
 from bot.client import (
@@ -40,6 +41,7 @@ from bot.commands.routing import menu_button
 from bot.commands.teams import router
 from bot.commands.teams.random_teams import describe_draw, draw_teams
 from bot.commands.teams.team_rows import ALL_TEAMS, changed_teams, stored_teams, teams_text
+from bot.commands.teams.team_sentences import TEAMS_MEANING, with_team_names
 from bot.content.tables import csv_files
 from bot.content.tables.columns import PERSON_COLUMNS, find_columns
 from bot.content.tables.csv_files import BadSheet, ImportedTable, Problem
@@ -234,6 +236,7 @@ async def _nothing_to_edit(chat: Chat, values: TeamArgs) -> Present | None:
     submit_label=N_("Send"),
     lists=("assignments",),
     label=N_("Form a team"),
+    sentence_fit=on_open_work,
 )
 async def change_team(chat: Chat, values: TeamArgs) -> Reply:
     """`/team A1 linus` invites; the buttons `/team T1 join` and `/team T1 leave` answer an invitation."""
@@ -359,7 +362,7 @@ async def _present(chat: Chat, values: SetTeamsArgs) -> Present | None:
         parse=arguments.bounded(TEXT_CHARACTERS_MAX),
         required=False,
         rest=True,
-        meaning=Meaning(Sort.TEAMS),
+        meaning=TEAMS_MEANING,
     ),
     ALL_TEAMS,
     ButtonOption(
@@ -397,6 +400,8 @@ async def _present(chat: Chat, values: SetTeamsArgs) -> Present | None:
     present=_present,
     confirm=Confirmation(preview_teams),
     label=N_("Set teams"),
+    sentence_fit=on_open_work,
+    sentence_tags=with_team_names,
 )
 async def set_teams(chat: Chat, values: SetTeamsArgs) -> Reply:
     receipt = await _send_teams(chat, chat.lms, values, values[PREPARED])

@@ -1,11 +1,13 @@
 """How an argument says what its value means, so that it can be read from a sentence."""
 
+from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from enum import Enum, auto
+from typing import Any
 
 
 class Sort(Enum):
-    """Each has one reader in `bot.understanding.values`."""
+    """A sort that several commands share has its reader in `bot.understanding.values`."""
 
     TEXT = auto()
     WORD = auto()
@@ -62,6 +64,22 @@ class Unit(Enum):
 
 
 @dataclass(frozen=True, slots=True)
+class Reader:
+    """Its functions get a `Slot` of `bot.understanding.values`."""
+
+    read: Callable[[Any], Awaitable[list[str]]]
+    """Returns a value for each row. May raise BadValue and LmsError."""
+    parts: str = ""
+    """The parts of tags that it reads, with spaces between them."""
+    references: str = ""
+    """The fixed values that it resolves. Any other is the argument's word."""
+    subtracts: bool = False
+    """It reads `except`, even if the argument has no span."""
+    add: Callable[[Any, str], Awaitable[list[str]]] | None = None
+    """Adds a difference that `read` has noted to the stored value of the slot's target."""
+
+
+@dataclass(frozen=True, slots=True)
 class Meaning:
     """Texts, choices, numbers without a unit, dates, ids and people need none."""
 
@@ -81,3 +99,5 @@ class Meaning:
     """It can also name an item that is withdrawn, or hidden from students."""
     unclear_word: str = ""
     """The value that makes the command ask."""
+    reader: Reader | None = None
+    """The command's own, in place of that of the sort."""

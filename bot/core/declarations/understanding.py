@@ -33,6 +33,15 @@ class Sense(Enum):
     """Probably a password."""
 
 
+class Suitability(Enum):
+    """Whether a request makes sense in the present state of the course."""
+
+    FITS = auto()
+    UNTIMELY = auto()
+    """It is possible, but unusual now, as an extension for past work is."""
+    IMPOSSIBLE = auto()
+
+
 @dataclass(frozen=True, slots=True)
 class Reading:
     """One meaning of a plain message."""

@@ -31,7 +31,7 @@ from bot.understanding.values.implied import (
 from bot.understanding.values.joint_rows import clauses_by_assignment, joint
 from bot.understanding.values.people import keep_in_one_list, keep_top
 from bot.understanding.values.probes import Probe
-from bot.understanding.values.readers import READERS, REMOVE, SAME, TARGETS, meaning_of
+from bot.understanding.values.readers import REMOVE, SAME, TARGETS, meaning_of, reader_of, reads
 from bot.understanding.values.second_look import reconsidered
 from bot.understanding.values.slot import Job, Row, Slot, Source
 from bot.understanding.values.strays import without_strays
@@ -75,6 +75,8 @@ async def fill(source: Source, template: Template, spans: Sequence[Span]) -> Fil
     named = [*await named_asker(source, command, spans), *await named_applicant(source, command, spans)]
     spans = sorted([*spans, *named], key=lambda span: span.start)
     spans = reconsidered(source, command, with_fitted_edges(source, command, spans))
+    if command.sentence_tags:
+        spans = await command.sentence_tags(Probe(source, command), spans)
     spans += named_person(source, command, spans)
     spans += named_assignment(source, template, spans)
     spans = with_marked_exceptions(Probe(source, command), spans)
@@ -99,6 +101,8 @@ async def fill(source: Source, template: Template, spans: Sequence[Span]) -> Fil
         await keep_top(job, row)
         await _edit_text(job, row)
         await _drop_implied(job, row)
+        if command.sentence_row:
+            await command.sentence_row(job, row)
     return Filled(
         tuple(_together(job, rows)),
         tuple(dict.fromkeys(originals[span] for span in job.unused if span.arg != EXCEPT)),
@@ -177,11 +181,11 @@ async def _rows_with(slot: Slot) -> list[Row]:
     job, name = slot.job, slot.arg.name
     if slot.meaning.sort is not Sort.DATE and slot.arg.is_date(slot.row):
         slot = replace(slot, meaning=Meaning(Sort.DATE))
-    may_shrink = READERS[slot.meaning.sort].subtracts and (
+    may_shrink = reader_of(slot.meaning).subtracts and (
         job.tagged(EXCEPT) or (slot.earlier and job.tagged(OLD))
     )
     is_carried_over = not slot.spans and slot.earlier_difference and slot.has_other_target
-    add = READERS[slot.meaning.sort].add if is_carried_over else None
+    add = reader_of(slot.meaning).add if is_carried_over else None
     if not (slot.spans or add or may_shrink or slot.meaning.is_last_question):
         return [dict(slot.row)]
     try:
@@ -195,11 +199,11 @@ async def _rows_with(slot: Slot) -> list[Row]:
 
 
 async def _words(slot: Slot) -> list[str]:
-    reader, sort = READERS[slot.meaning.sort], slot.meaning.sort
+    reader, sort = reader_of(slot.meaning), slot.meaning.sort
     resolved = reader.references.split()
     if REMOVE not in reader.parts and slot.take(REMOVE):
         return []
-    if sort in TARGETS and not all(map(reader.reads, slot.spans)):
+    if sort in TARGETS and not all(reads(reader, span) for span in slot.spans):
         return slot.unclear()
     unknown = REFERENCES.difference(resolved, ("all",))
     if sort is not Sort.WORD and any(span.fixed in unknown and not span.part for span in slot.spans):

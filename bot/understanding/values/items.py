@@ -11,6 +11,7 @@ from bot.arguments.titles import id_or_title_start
 from bot.arguments.weeks import week_named, week_of
 from bot.client import Material, Submission
 from bot.core.dates import elapsed
+from bot.core.declarations.understanding import Suitability
 from bot.core.i18n import _
 from bot.core.messages import Role
 from bot.core.phrases import shorten
@@ -21,7 +22,6 @@ from bot.understanding.values.dates import days_meant
 from bot.understanding.values.number_words import read_position
 from bot.understanding.values.people import full_names, people_in, without_excluded
 from bot.understanding.values.slot import Slot, Source, records
-from bot.understanding.values.timely_work import is_timely
 from bot.understanding.values.weeks import week_number
 from documents.language.name_search import called
 from documents.language.names import Item, ids_meant, is_of_kind
@@ -181,9 +181,9 @@ async def _narrowed(slot: Slot, ids: list[str]) -> list[str]:
     ids = [each for each in ids if each in offered] or ids
     if job.source.preferred in ids:
         return [job.source.preferred]
-    untimely = {each.id for each in slot.course.assignments if not is_timely(job.command.name, each)}
+    fits = {each: await job.source.suitability(job.command, {slot.arg.name: each}) for each in ids}
     is_named = any(not span.fixed for span in slot.spans)
-    meant = [each for each in ids if not (is_named and each in untimely)] or ids
+    meant = [each for each in ids if not is_named or fits[each] is Suitability.FITS] or ids
     shown = [each for each in slot.recent.items if each[0] == ids[0][0]]
     meant = shown if len(shown) == 1 and shown[0] in meant and not slot.earlier else meant
     if len(meant) == 1 and is_named:

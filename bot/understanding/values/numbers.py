@@ -4,15 +4,10 @@ import re
 from decimal import Decimal
 
 from bot import arguments
-from bot.arguments.assignment_rules import typed_criterion
-from bot.client import Assignment, Thread
+from bot.client import Thread
 from bot.core.declarations.arg_kinds import FilesArg
-from bot.core.declarations.meanings import Sort, Unit
-from bot.core.phrases import plain_points
-from bot.understanding.stored_grades import stored_grade, stored_points
+from bot.core.declarations.meanings import Unit
 from bot.understanding.values.dates import days_since
-from bot.understanding.values.items import work_parts
-from bot.understanding.values.names import names_like
 from bot.understanding.values.number_words import (
     BY_AMOUNT,
     POINTS,
@@ -24,7 +19,7 @@ from bot.understanding.values.number_words import (
     read_score,
     written,
 )
-from bot.understanding.values.slot import Slot, records
+from bot.understanding.values.slot import Slot
 from documents.language.person_names import people_like
 from documents.language.words import NEGATIONS, split
 
@@ -54,22 +49,23 @@ def _changed(slot: Slot, start: Decimal | None) -> list[str]:
 
 
 async def _stored(slot: Slot) -> Decimal | None:
-    if slot.meaning.sort is Sort.MARKS:
-        return read_number(await stored_points(slot.chat, slot.subject))
     return read_number(await slot.stored() or slot.arg.none_word)
 
 
 async def add_amount(slot: Slot, difference: str) -> list[str]:
-    stored = await _stored(slot)
+    return added(slot, await _stored(slot), difference)
+
+
+def added(slot: Slot, stored: Decimal | None, difference: str) -> list[str]:
     if stored is None or stored + Decimal(difference) < 0:
         return slot.give_up()
     return slot.as_sum([written(stored + Decimal(difference))], difference)
 
 
-async def _by_difference(slot: Slot) -> list[str]:
+def by_difference(slot: Slot, stored: Decimal | None) -> list[str]:
     """It counts from the stored value. In a correction it counts from the card, unless it replaces the
     card's own difference: "no, 3 more", unlike "raise it by one"."""
-    text, stored = slot.job.source.text, await _stored(slot)
+    text = slot.job.source.text
     on_card = read_number(slot.earlier.partition("/")[0])
     is_anew = not slot.earlier or (slot.has_other_target and stored is not None)
     if stored is None or not (is_anew or slot.earlier_difference):
@@ -89,7 +85,7 @@ async def read_count(slot: Slot) -> list[str]:
     if slot.has("student") or slot.one() == "latest":
         return await _post(slot)
     if slot.has("more", "less") and not slot.has(""):
-        return await _by_difference(slot)
+        return by_difference(slot, await _stored(slot))
     if slot.has("since"):
         return days_since(slot, slot.one("since"))
     if slot.has("over"):
@@ -158,44 +154,3 @@ async def read_signed_points(slot: Slot) -> list[str]:
     said = in_figures(slot.one()) if number is None else written(number)
     amounts = [said] if slot.has("") else _changed(slot, read_number(amount))
     return [f"{name}{sign}{each}" if each[:1].isdecimal() else each for each in amounts]
-
-
-async def read_marks(slot: Slot) -> list[str]:
-    assignment_id, _student = await work_parts(slot, slot.subject)
-    assignment = next((each for each in slot.course.assignments if each.id == assignment_id), None)
-    if slot.has("name"):
-        return await _by_criterion(slot, assignment)
-    if is_german_mark(slot):
-        return slot.give_up()
-    points = in_figures(slot.one() or slot.one("number") or SHARES.get(slot.one("word"), ""))
-    points = read_score(points) or points
-    if assignment and (percent := read_percent(points)) is not None:
-        maximums = [100 * line.points for line in assignment.rules.rubric] or [assignment.maximum]
-        points = ",".join(plain_points(round(maximum * percent / 100)) for maximum in maximums)
-    if not slot.has("", "number", "word"):
-        points = "".join(await _by_difference(slot))
-    if points and slot.has("bonus"):
-        earned, slash, maximum = points.partition("/")
-        bonus = read_number(slot.one("bonus"))
-        return slot.give_up() if bonus is None else [f"{earned}+{written(bonus)}{slash}{maximum}"]
-    return [points]
-
-
-async def _by_criterion(slot: Slot, assignment: Assignment | None) -> list[str]:
-    """The criteria that are not named keep their points."""
-    criteria = [typed_criterion(line.criterion) for line in assignment.rules.rubric] if assignment else []
-    grade = await stored_grade(slot.chat, slot.subject)
-    scores = (
-        {typed_criterion(each.criterion): plain_points(each.earned) for each in grade.rubric} if grade else {}
-    )
-    scores |= dict(re.findall(r"\s*([^:,]+):([^,]+)", slot.earlier))
-    for record in records(slot.take("name", "number", "more", "less")):
-        said = {part: slot.word(span) for part, (span,) in record.items()}
-        found = names_like(said.get("name", ""), {each: each for each in criteria})
-        name = found[0] if len(found) == 1 else said.get("name", "")
-        points = read_number(in_figures(said.get("number") or scores.get(name, "")).partition("/")[0])
-        more, less = read_number(said.get("more", "0")), read_number(said.get("less", "0"))
-        if not name or len(said) < 2 or points is None or more is None or less is None:
-            return slot.give_up()
-        scores[name] = written(points + more - less)
-    return [",".join(f"{name}:{points}" for name, points in scores.items())]

@@ -1,35 +1,16 @@
 """Chooses the reader of an argument from its declaration."""
 
-from collections.abc import Awaitable, Callable, Mapping
-from dataclasses import dataclass
+from collections.abc import Mapping
 
 from bot.core.declarations.args import Arg
 from bot.core.declarations.inputs import Kind
-from bot.core.declarations.meanings import Meaning, Sort
+from bot.core.declarations.meanings import Meaning, Reader, Sort
 from bot.understanding.tags import Span
-from bot.understanding.values import conditions, dates, items, numbers, people, tables, teams, texts, weeks
+from bot.understanding.values import conditions, dates, items, numbers, people, tables, texts, weeks
 from bot.understanding.values.catalog import LETTERS
-from bot.understanding.values.slot import Slot
 
 SAME, REMOVE = "same", "remove"
 """Parts of any argument, in a correction: the value is for the like one that was given, or it is dropped."""
-
-
-@dataclass(frozen=True, slots=True)
-class Reader:
-    read: Callable[[Slot], Awaitable[list[str]]]
-    """Returns a value for each row. May raise BadValue and LmsError."""
-    parts: str = ""
-    """The parts of tags that it reads, with spaces between them."""
-    references: str = ""
-    """The fixed values that it resolves. Any other is the argument's word."""
-    subtracts: bool = False
-    """It reads `except`, even if the argument has no span."""
-    add: Callable[[Slot, str], Awaitable[list[str]]] | None = None
-    """Adds a difference that `read` has noted to the stored value of the slot's target."""
-
-    def reads(self, span: Span) -> bool:
-        return span.part.partition(".")[0] in {"", SAME, REMOVE, *self.parts.split()}
 
 
 _CONDITIONS = " ".join(arg.name for arg in people.SELECTING)
@@ -47,12 +28,9 @@ READERS: Mapping[Sort, Reader] = {
     Sort.SECTION: Reader(people.read_sections, "more", "that other all me", subtracts=True),
     Sort.SEARCH: Reader(people.read_search, "position", "that other me"),
     Sort.NEW_NAME: Reader(people.read_new_name, "username first last"),
-    Sort.TEAMS: Reader(teams.read_teams, "student next size assignment team swap", subtracts=True),
     Sort.TOPIC: Reader(weeks.read_topic),
     Sort.TERM: Reader(weeks.read_term, "position", "latest"),
-    Sort.TEXT: Reader(
-        texts.read_text, " ".join(("more", "number", "position", *items.DESCRIPTIONS)), add=texts.add_feedback
-    ),
+    Sort.TEXT: Reader(texts.read_text, " ".join(("more", "number", "position", *items.DESCRIPTIONS))),
     Sort.WORD: Reader(texts.read_word, "word"),
     Sort.LIST: Reader(texts.read_list, "more remove word range"),
     Sort.NUMBER: Reader(numbers.read_count, "more less over since student", "latest", add=numbers.add_amount),
@@ -64,7 +42,6 @@ READERS: Mapping[Sort, Reader] = {
     Sort.FACTOR: Reader(numbers.read_factor, "extra"),
     Sort.GRADE: Reader(numbers.read_grade),
     Sort.SCALE: Reader(texts.read_word),
-    Sort.MARKS: Reader(numbers.read_marks, "more less bonus word name number", add=numbers.add_amount),
     Sort.SIGNED_POINTS: Reader(numbers.read_signed_points, "more less sign"),
     Sort.DATE: Reader(dates.read_date, "direction more after word", "latest", add=dates.add_seconds),
     Sort.DAYS: Reader(dates.read_days),
@@ -79,6 +56,14 @@ READERS: Mapping[Sort, Reader] = {
 }
 TARGETS = (Sort.ITEM, Sort.WEEK, Sort.PEOPLE, Sort.SECTION)
 """What a command acts on. They are read first, in this order, because other values depend on them."""
+
+
+def reader_of(meaning: Meaning) -> Reader:
+    return meaning.reader or READERS[meaning.sort]
+
+
+def reads(reader: Reader, span: Span) -> bool:
+    return span.part.partition(".")[0] in {"", SAME, REMOVE, *reader.parts.split()}
 
 
 def meaning_of(arg: Arg) -> Meaning:

@@ -4,8 +4,6 @@ import re
 from dataclasses import replace
 from itertools import pairwise
 
-from bot.commands.materials.captions import main_files
-from bot.commands.polls.choices import choices_inside
 from bot.core.command import Command
 from bot.core.date_reader import WEEKDAYS
 from bot.core.declarations.inputs import Kind
@@ -21,7 +19,6 @@ from bot.understanding.values.overlooked import with_overlooked
 from bot.understanding.values.probes import Probe
 from bot.understanding.values.readers import meaning_of
 from bot.understanding.values.slot import Source
-from documents.language.name_search import Fit, fit
 from documents.language.names_nouns import PLURALS
 from documents.language.words import LINKING_WORDS, NEGATIONS, folded, split, words_of
 
@@ -39,9 +36,9 @@ def reconsidered(source: Source, command: Command, spans: list[Span]) -> list[Sp
     spans = with_late_rule(source, command, _with_day_and_time_apart(source, spans))
     if source.words or len(split(source.text)) > WORDS_MAX:
         return spans
-    spans = _with_team_names(probe, _without_shared_title(probe, _with_whole_lists(source, spans)))
+    spans = _with_whole_lists(source, spans)
     spans = _with_task(probe, _without_existing_titles(probe, _with_removals(probe, spans)))
-    spans = _with_whole_question(probe, _with_reworded(probe, spans))
+    spans = _with_reworded(probe, spans)
     spans = with_overlooked(probe, _with_named_row(probe, spans))
     return [_as_switch(probe, _as_series(probe, span)) for span in spans]
 
@@ -55,29 +52,6 @@ def _as_whole_kind(probe: Probe, span: Span) -> Span:
     has_numbers = re.match(r"\W*\w?\d", source.text[span.end :])  # "labs 1 and 2"
     is_whole = is_plural and not has_numbers and len(probe.values(span)) > 1
     return replace(span, tag=f"{span.tag}=all") if is_whole else span
-
-
-def _without_shared_title(probe: Probe, spans: list[Span]) -> list[Span]:
-    """Several materials cannot have one title. Each keeps the name of its file."""
-    if probe.command.name != "upload" or len(main_files(probe.source.chat.incoming.files)) < 2:
-        return spans
-    return [replace(span, tag=UNUSED) if span.tag == "title" else span for span in spans]
-
-
-def _with_team_names(probe: Probe, spans: list[Span]) -> list[Span]:
-    """The name in "team Pandas" is neither a student nor an assignment. It only divides the teams."""
-    teams = next((arg for arg in probe.command.args if meaning_of(arg).sort is Sort.TEAMS), None)
-    if teams is None:
-        return spans
-
-    def is_name(span: Span) -> bool:
-        is_student = probe.values(replace(span, tag=f"{teams.name}.student"))
-        is_title = any(fit(probe.source.typed(span), each.title) >= Fit.ALL_WORDS for each in assignments)
-        follows = probe.source.text[: span.start].lower().endswith(" team ")
-        return follows and probe.source.text[span.start].isupper() and not (is_student or is_title)
-
-    assignments = probe.source.course.assignments
-    return [replace(span, tag=f"{teams.name}.next=yes") if is_name(span) else span for span in spans]
 
 
 def _as_switch(probe: Probe, span: Span) -> Span:
@@ -137,27 +111,6 @@ def _with_reworded(probe: Probe, spans: list[Span]) -> list[Span]:
     if probe.command.arg("comment") and [span.tag for span in spans] == ["text", "text"]:
         return [replace(spans[0], tag="comment"), spans[1]]
     return spans
-
-
-def _with_whole_question(probe: Probe, spans: list[Span]) -> list[Span]:
-    """Choices before the question mark belong to the question, and the poll finds them there. So does a
-    choice that is the only one, because no poll can have that."""
-    own, arg = [span for span in spans if span.tag in {"question", "choices"}], probe.command.arg("choices")
-    if not (own and arg):
-        return spans
-    choices = [probe.source.typed(span) for span in own if span.tag == "choices"]
-    has_lone_choice = len(choices) == 1 < len(own) and not arg.takes(choices[0])
-    end = probe.source.text.find("?", own[0].start) + 1
-    if has_lone_choice and not end:
-        end = own[-1].end
-    if own[-1].end > end:
-        return spans
-    whole = Span("question", own[0].start, end)
-    others = [span for span in spans if span.end <= whole.start or end <= span.start]
-    is_question = len(own) == 1 or has_lone_choice or choices_inside(probe.source.typed(whole))
-    if not is_question or len(others) + len(own) < len(spans):
-        return spans
-    return sorted([*others, whole], key=lambda span: span.start)
 
 
 def _with_named_row(probe: Probe, spans: list[Span]) -> list[Span]:

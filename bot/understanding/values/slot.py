@@ -11,7 +11,7 @@ from bot.core.bad_values import BadValue
 from bot.core.command import Command, Present
 from bot.core.declarations.args import Arg
 from bot.core.declarations.meanings import Meaning
-from bot.core.declarations.understanding import Reading, Recent
+from bot.core.declarations.understanding import Reading, Recent, Suitability
 from bot.understanding.course import Course
 from bot.understanding.tags import Span
 
@@ -37,6 +37,12 @@ class Source:
     def difference(self, name: str) -> str:
         """What the corrected request has added to the stored value. Empty if it has named the new one."""
         return self.differences.get(f"{name}={self.words.get(name)}", "")
+
+    async def suitability(self, command: Command, words: Mapping[str, str]) -> Suitability:
+        named = [each for each in self.course.assignments if each.id in words.values()]
+        return (
+            await command.sentence_fit(self.chat, words, named) if command.sentence_fit else Suitability.FITS
+        )
 
     def typed(self, span: Span) -> str:
         return self.text[span.start : span.end].strip()

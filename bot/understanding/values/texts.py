@@ -6,7 +6,6 @@ from dataclasses import replace
 from bot.core.date_reader import WEEKDAYS
 from bot.core.declarations.inputs import Kind
 from bot.core.declarations.meanings import Meaning, Sort
-from bot.understanding.stored_grades import stored_grade
 from bot.understanding.tags import NEW, OLD, ORDER
 from bot.understanding.values.catalog import entries
 from bot.understanding.values.items import DESCRIPTIONS, read_items
@@ -19,7 +18,6 @@ from bot.understanding.wording import example_words
 from documents.language.words import NEGATIONS, split
 
 _QUOTED = re.compile(r"""["“„]([^"“„”]+)["“”]|'([^']+)'""")
-_ADDING = re.compile(r"\b(?:add|append|ps|ergänzen?|hinzu\w*)\b", re.IGNORECASE)
 _SHAPES = (
     r"\d\d?(?::\d\d)? ?(?:[ap]m|uhr)|\d\d?:\d\d|noon|midnight",
     "|".join(("today", "tomorrow", "heute", "morgen", *(day for day in WEEKDAYS if len(day) > 3))),
@@ -86,23 +84,7 @@ async def read_text(slot: Slot) -> list[str]:
             return slot.give_up()
         separator = "\n" if slot.has("more") and slot.arg.kind is Kind.TEXT else " "
         text = separator.join([text, *(_unquoted(each) for each in more if each not in text)]).strip()
-    elif text and _adds_to_feedback(slot):
-        return await add_feedback(slot, text)
     return [text]
-
-
-def _adds_to_feedback(slot: Slot) -> bool:
-    """Whether the order around the text says so, or the request that it corrects."""
-    source = slot.job.source
-    if not slot.job.command.grades or (slot.earlier and not slot.has_other_target):
-        return bool(slot.earlier_difference)
-    return _ADDING.search(source.free_text(slot.job.spans)) is not None
-
-
-async def add_feedback(slot: Slot, text: str) -> list[str]:
-    """The commands replace the feedback of a grade, so they get the stored one too."""
-    grade = await stored_grade(slot.chat, slot.subject)
-    return slot.as_sum([f"{grade.written_feedback}\n{text}".strip() if grade else text], text)
 
 
 async def _present_text(slot: Slot) -> str:

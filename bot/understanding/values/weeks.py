@@ -5,7 +5,7 @@ from pathlib import PurePosixPath
 from bot.arguments.days import day_of
 from bot.arguments.weeks import week_in, week_named, week_of
 from bot.client import Term, Week
-from bot.commands.materials.overview import current_week
+from bot.content.week_groups import current_week
 from bot.core.errors import unless_failed
 from bot.understanding.tags import EXCEPT, Span
 from bot.understanding.values.loose_dates import read_stretch

@@ -6,9 +6,9 @@ import pytest
 
 from bot.client import Material, NewMaterial, NewScheduledMaterial, NewWeekPublication
 from bot.client.weeks import week_id
-from bot.commands.materials.overview import groups_of
 from bot.commands.places import coursework, threads, weeks
 from bot.commands.places.views import PlaceRequest
+from bot.content.week_groups import groups_of
 from bot.core.bad_values import BadValue
 from bot.core.declarations.actions import Nothing
 from tests.bot.commands.conftest import Clock

@@ -1,11 +1,16 @@
-"""The teams of an assignment."""
+"""Reads the teams of an assignment from a sentence."""
+
+from dataclasses import replace
 
 from bot.commands.teams.team_rows import stored_teams
-from bot.understanding.tags import EXCEPT, OLD
-from bot.understanding.values.items import assignments_in
-from bot.understanding.values.number_words import in_figures
-from bot.understanding.values.people import full_names, people_in
-from bot.understanding.values.slot import Slot
+from bot.core.declarations.meanings import Meaning, Reader, Sort
+from documents.language.name_search import Fit, fit
+lazy from bot.understanding.tags import EXCEPT, OLD, Span
+lazy from bot.understanding.values.items import assignments_in
+lazy from bot.understanding.values.number_words import in_figures
+lazy from bot.understanding.values.people import full_names, people_in
+lazy from bot.understanding.values.probes import Probe
+lazy from bot.understanding.values.slot import Slot
 
 
 async def read_teams(slot: Slot) -> list[str]:
@@ -69,3 +74,23 @@ def _rearranged(slot: Slot, people: list[str], teams: list[list[str]]) -> list[l
         return [[*partners(one), other] for one, other in (people, people[::-1])]
     hosts = [each for span in slot.take("team") for each in people_in(slot, span)]
     return [[*partners(hosts[0]), *people]] if len(hosts) == 1 and people else []
+
+
+async def with_team_names(probe: Probe, spans: list[Span]) -> list[Span]:
+    """The name in "team Pandas" is neither a student nor an assignment. It only divides the teams."""
+    source = probe.source
+
+    def is_name(span: Span) -> bool:
+        is_student = probe.values(replace(span, tag="teams.student"))
+        is_title = any(
+            fit(source.typed(span), each.title) >= Fit.ALL_WORDS for each in source.course.assignments
+        )
+        follows = source.text[: span.start].lower().endswith(" team ")
+        return follows and source.text[span.start].isupper() and not (source.words or is_student or is_title)
+
+    return [replace(span, tag="teams.next=yes") if is_name(span) else span for span in spans]
+
+
+TEAMS_MEANING = Meaning(
+    Sort.TEAMS, reader=Reader(read_teams, "student next size assignment team swap", subtracts=True)
+)
