@@ -28,6 +28,7 @@ DAILY_WORK = {
     **dict.fromkeys(("changeassignment", "newassignment", "release", "move", "poll", "preparepoll"), 2),
     **dict.fromkeys(("stats", "attendance", "grades", "regrade", "changequiz", "missing"), 1.4),
     **dict.fromkeys(("progress", "gradenext", "newquiz"), 1.7),
+    **dict.fromkeys(("set_weights", "set_latedays", "set_letters"), 1.7),
 }
 """People ask for these most often and with the most values, so they get so many times their messages."""
 _GERMAN_SIGN = re.compile(
