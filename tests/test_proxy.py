@@ -19,8 +19,12 @@ from tests.certificates import issue
 from tests.lms_cluster.mail.sending import send
 from tests.mail_server import HOST, SECONDS, WEB_URL, self_signed
 from tests.microsoft_365 import microsoft_365
+from tests.tutor.chat_server import ChatServer
 from tests.unreachable import UNREACHABLE
 from tests.web_proxy import OUTSIDE, web_proxy
+from tutor.backends import openai
+from tutor.backends.base import ServerUnavailable
+from tutor.cancellation import Stop
 
 pytestmark = pytest.mark.slow
 
@@ -82,6 +86,51 @@ async def test_the_provider_is_called_through_the_proxy_whose_faults_are_named(
     monkeypatch.setenv("https_proxy", f"ftp://user:hidden@{UNREACHABLE}")
     (problem,) = await provider_problems(config, tests_secret=False)
     assert ("must be http://HOST:PORT" in problem, "hidden" in problem) == (True, False)
+
+
+async def explained_by(url: str) -> str:
+    return await asyncio.to_thread(openai.OpenAIBackend(url, "large").explain, "Why?", ["Because."], Stop())
+
+
+@pytest.mark.slow
+async def test_a_hosted_model_is_called_through_the_proxy_whose_faults_are_named(
+    monkeypatch: pytest.MonkeyPatch, outside_tls: ssl.SSLContext
+) -> None:
+    monkeypatch.setattr(openai, "PAUSES_SECONDS", ())
+    monkeypatch.setattr(openai, "_tls_context", openai._tls_context.__wrapped__)
+    async with ChatServer(outside_tls) as chat:
+        chat.reply, url = "A counter.", chat.url.replace(HOST, OUTSIDE)
+        async with web_proxy(monkeypatch, urlsplit(url).port) as requests:
+            assert await explained_by(url) == chat.reply
+        assert requests == [urlsplit(url).netloc]
+        with pytest.raises(ServerUnavailable, match="nothing listens at https_proxy"):
+            await explained_by(url)
+        async with web_proxy(monkeypatch, None):
+            with pytest.raises(ServerUnavailable, match="the proxy in https_proxy refuses"):
+                await explained_by(url)
+        monkeypatch.setenv("https_proxy", f"socks5://user:hidden@{UNREACHABLE}")
+        with pytest.raises(openai.ServerUnusable, match=r"^https_proxy must be like http://HOST:PORT$"):
+            await explained_by(url)
+
+
+@pytest.mark.parametrize(
+    ("url", "is_direct"),
+    [
+        ("https://llm.example.org", False),
+        ("https://llm.example.edu/openai", True),
+        ("http://llm.example.org", True),
+        ("https://localhost:8000", True),
+        ("https://127.0.0.1:8000", True),
+        ("https://[::1]:8000", True),
+    ],
+)
+def test_a_model_on_loopback_in_no_proxy_or_without_https_is_called_directly(
+    monkeypatch: pytest.MonkeyPatch, url: str, is_direct: bool
+) -> None:
+    monkeypatch.setenv("http_proxy", UNREACHABLE)
+    monkeypatch.setenv("https_proxy", UNREACHABLE)
+    monkeypatch.setenv("no_proxy", "example.edu")
+    assert openai._proxy_for(url) == (None if is_direct else f"http://{UNREACHABLE}")
 
 
 @pytest.mark.long

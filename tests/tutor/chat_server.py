@@ -3,6 +3,7 @@
 import asyncio
 import json
 import math
+import ssl
 from collections.abc import Awaitable, Callable
 from typing import Any, Self
 
@@ -16,7 +17,8 @@ class ChatServer:
     """Streams `reply` in small pieces, unless `plays` or `statuses` has something else for the next
     request."""
 
-    def __init__(self) -> None:
+    def __init__(self, tls: ssl.SSLContext | None = None) -> None:
+        self._tls = tls
         self.reply = ""
         self.finish_reason = "stop"
         self.plays: list[Play] = []
@@ -33,8 +35,8 @@ class ChatServer:
         """Concurrent requests all fail, as in llama.cpp when their shared context is full. The first one
         lasts until another arrives."""
         self._in_work: list[asyncio.Event] = []
-        self.reasons = False
-        """It refuses two parameters, as OpenAI's reasoning models do."""
+        self.errors: dict[str, tuple[int, object]] = {}
+        """A request that has one of these parameters gets its status and JSON."""
         self.asked: list[dict[str, Any]] = []
         self.authorized: list[str] = []
         self.closed = asyncio.Event()
@@ -51,9 +53,9 @@ class ChatServer:
             application, access_log=None, shutdown_timeout=0.1, handler_cancellation=True
         )
         await self._runner.setup()
-        site = web.TCPSite(self._runner, "127.0.0.1", 0)
+        site = web.TCPSite(self._runner, "127.0.0.1", 0, ssl_context=self._tls)
         await site.start()
-        self.url = f"http://127.0.0.1:{self._runner.addresses[0][1]}"
+        self.url = f"{'https' if self._tls else 'http'}://127.0.0.1:{self._runner.addresses[0][1]}"
         return self
 
     async def __aexit__(self, *_: object) -> None:
@@ -80,13 +82,16 @@ class ChatServer:
             raise
         if refusal := self._refusal():
             return refusal
-        for name, code in (("max_tokens", "unsupported_parameter"), ("temperature", "unsupported_value")):
-            if self.reasons and name in self.asked[-1]:
-                return web.json_response({"error": {"param": name, "code": code}}, status=400)
+        for name, (status, body) in self.errors.items():
+            if name in self.asked[-1]:
+                return web.json_response(body, status=status)
         if self.one_at_a_time and not await self._alone():
             return web.json_response({"error": {"message": "Context size has been exceeded."}}, status=500)
         if len(self.prompts[-1].encode()) > self.context_bytes:
             return web.json_response({"error": {"message": f"too long: {self.prompts[-1]}"}}, status=400)
+        if not self.asked[-1].get("stream"):
+            choice = {"message": {"content": self.reply}, "finish_reason": self.finish_reason}
+            return web.json_response({"object": "chat.completion", "choices": [choice]})
         response = web.StreamResponse(headers={"Content-Type": "text/event-stream; charset=utf-8"})
         await response.prepare(request)
         play = self.plays.pop(0) if self.plays else self._whole
@@ -118,7 +123,7 @@ class ChatServer:
         if not self.statuses:
             return None
         status, headers = self.statuses.pop(0)
-        said = {"error": {"message": "Incorrect API key provided: sk-secret"}}
+        said = {"error": {"message": "Refused for sk-secret"}}
         return web.json_response(said, status=status, headers=headers)
 
     async def _whole(self, response: web.StreamResponse) -> None:

@@ -97,8 +97,6 @@ class ServerFailed(Exception):
         self.retry_seconds = retry_seconds
         self.is_transient = is_transient
         """An immediate retry may succeed."""
-        self.status = 0
-        """The HTTP status, if the server has refused the request."""
 
 
 class ServerUnavailable(ServerFailed):

@@ -1,16 +1,15 @@
-"""The prompt for a chat model, and the parser of its streamed reply.
+"""The prompt for a chat model, and the parser of its reply.
 
 By default, the prompt asks the model to copy sentences from numbered passages. Whether it did is checked
-later (`generative`). Replies are server-sent events with one `data:` line each (WHATWG HTML, section 9.2).
-Reasoning is removed.
+later (`generative`). Reasoning is removed from the reply.
 """
 
 import json
 import re
-from collections.abc import AsyncGenerator, AsyncIterator, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from typing import Any
 
+from tutor.backends.base import GenerationFailed, ServerUnavailable
 from tutor.text import sentences
 
 NOT_COVERED = "NOT COVERED"
@@ -94,9 +93,11 @@ def _size(text: str) -> int:
     return len(text.encode())
 
 
-MAX_LINE_BYTES = 64 * 1024
-DONE = b"[DONE]"
-
+_FINISHED = frozenset({"stop", "stop_sequence", "end_turn", "eos", "eos_token", "complete"})
+_AT_TOKEN_LIMIT = frozenset({"length", "model_length", "max_tokens"})
+_FILTERED = ("content_filter", "refusal", "safety", "recitation")
+"""Beginnings of finish reasons: Gemini appends the filter's name."""
+_DONE = {"choices": [{"finish_reason": "stop"}]}
 _REASONING_FIELDS = ("reasoning_content", "reasoning", "thinking")
 """Fields of a delta in addition to `content`: those of llama.cpp, of vLLM and Ollama, and a third in use."""
 _NAME = r"(?:seed:)?(?:think|thinking|thought|thoughts|reasoning)"
@@ -107,14 +108,6 @@ _REASONING_ENDS = re.compile(
     rf"</{_NAME}>|\[/THINK\]|◁/think▷|<\|END_THINKING\|>|<\|channel\|>final<\|message\|>|<channel\|>",
     re.IGNORECASE,
 )
-
-
-class MalformedReply(Exception):
-    """The body is not a stream of chat completions. The message quotes nothing of it."""
-
-
-class ReplyFailed(Exception):
-    """The server ended the reply with an error."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -131,63 +124,62 @@ class Reply:
     """The reasoning had only a closing tag, because the chat template contains the opening one."""
 
 
-async def read_reply(chunks: AsyncIterator[bytes]) -> Reply:
-    """Raises MalformedReply, ReplyFailed, and EOFError if the stream ends before the reply."""
+def events_in(body: bytes, is_streamed: bool) -> list[object]:
+    """The JSON of each `data:` line of server-sent events. A body that is not streamed is one event."""
+    if not is_streamed:
+        return [_parsed(body)]
+    lines = [line[5:].strip() for line in body.split(b"\n")[:-1] if line.startswith(b"data:")]
+    return [_DONE if line == b"[DONE]" else _parsed(line) for line in lines]
+
+
+def _parsed(text: bytes) -> object:
+    """None if it is not JSON."""
+    try:
+        return json.loads(text)
+    except ValueError, RecursionError:
+        return None
+
+
+def read_reply(events: Sequence[object]) -> Reply:
+    """Raises GenerationFailed, and ServerUnavailable if the events end before the reply.
+
+    All finish reasons count, because an asynchronous filter can object after the model has stopped."""
     pieces: list[str] = []
+    reasons: set[str] = set()
     reasoned = False
-    async for data in _data(chunks):
-        if data == DONE:
-            return _reply(pieces, reasoned, "stop")
-        delta, finish_reason = _choice(data)
+    for event in events:
+        match event:
+            case {"choices": []}:  # usage statistics
+                continue
+            case {"choices": [dict(choice), *_]}:
+                delta = choice.get("delta") or choice.get("message") or {}
+            case _:
+                delta = None
+        if not isinstance(delta, dict):
+            raise GenerationFailed("the model server's reply is no chat completion")
         parts = delta.get("content")
         for part in parts if isinstance(parts, list) else [parts]:
             pieces.append(_text(part))
             reasoned = reasoned or _is_reasoning(part)
         reasoned = reasoned or any(delta.get(field) for field in _REASONING_FIELDS)
-        if finish_reason is not None:
-            return _reply(pieces, reasoned, finish_reason)
-    raise EOFError
-
-
-def _reply(pieces: list[str], reasoned: bool, finish_reason: object) -> Reply:
+        if reason := "refusal" if delta.get("refusal") else choice.get("finish_reason"):
+            reasons.add(str(reason).lower())
+    if any(reason.startswith(_FILTERED) for reason in reasons):
+        raise GenerationFailed("the model server's content filter has stopped the reply")
+    if reasons - _FINISHED - _AT_TOKEN_LIMIT:
+        raise GenerationFailed("the model server has broken off its reply", is_transient=True)
+    if not reasons:
+        raise ServerUnavailable("the model server ended the stream before the reply", is_transient=True)
     # JSON escapes can produce lone surrogates, which protobuf rejects.
     content = "".join(pieces).encode("utf-8", "replace").decode()
     *before, after = _REASONING_ENDS.split(content)
     answer = _REASONING_BEGINS.split(after, maxsplit=1)[0]  # everything after an unclosed tag is reasoning
     return Reply(
         answer.strip(),
-        finished=finish_reason != "length",
+        finished=reasons <= _FINISHED,
         reasoned=reasoned or answer != content,
         lacks_opening_tag=bool(before) and not _REASONING_BEGINS.search(before[0]),
     )
-
-
-async def _data(chunks: AsyncIterator[bytes]) -> AsyncGenerator[bytes]:
-    """The content of `data:` lines. Skips comments, other fields and blank lines."""
-    rest = b""
-    async for chunk in chunks:
-        *lines, rest = (rest + chunk).replace(b"\r\n", b"\n").split(b"\n")
-        if len(rest) > MAX_LINE_BYTES or any(len(line) > MAX_LINE_BYTES for line in lines):
-            raise MalformedReply("a line is too long")
-        for line in lines:
-            if line.startswith(b"data:"):
-                yield line.removeprefix(b"data:").strip()
-
-
-def _choice(data: bytes) -> tuple[dict[str, Any], object]:
-    """An event's delta, and the finish reason, which is None until the last event."""
-    try:
-        event = json.loads(data)
-        if "error" in event:
-            raise ReplyFailed
-        choices = event["choices"]
-        if not choices:  # usage statistics
-            return {}, None
-        delta = choices[0].get("delta") or {}
-        delta.get("content")
-        return delta, choices[0].get("finish_reason")
-    except ValueError, TypeError, LookupError, AttributeError, RecursionError:
-        raise MalformedReply("an event is no chat completion") from None
 
 
 def _text(part: object) -> str:
@@ -196,7 +188,7 @@ def _text(part: object) -> str:
         part = "" if _is_reasoning(part) else part.get("text")
     if part is None or isinstance(part, str):
         return part or ""
-    raise MalformedReply("a piece is no text")
+    raise GenerationFailed("a piece of the model server's reply is no text")
 
 
 def _is_reasoning(part: object) -> bool:

@@ -1,22 +1,21 @@
-"""A model behind an OpenAI-compatible server (vLLM, llama.cpp, Ollama): POST /v1/chat/completions, streamed.
+"""A model behind an OpenAI-compatible server, hosted or not: POST /v1/chat/completions.
 
-The server is not trusted: its replies are limited in size and time, and error messages are ours, because the
-server's could repeat the key or the question.
+The server is not trusted: its replies are limited in size and time.
 """
 
 import asyncio
-import json
 import math
 import socket
 import ssl
 import threading
 import time
 from collections.abc import AsyncGenerator, Coroutine, Iterator, Sequence
-from contextlib import AsyncExitStack, asynccontextmanager
+from contextlib import AsyncExitStack, asynccontextmanager, suppress
 from dataclasses import dataclass, replace
 from functools import cache
 from typing import Any
 from urllib.parse import urlsplit
+from urllib.request import getproxies, proxy_bypass
 
 import certifi
 import httpx
@@ -24,54 +23,49 @@ import httpx
 from protos.shared.logs import Logger
 from protos.shared.model_server import CONTEXT_LENGTH, MAX_TOKENS
 from protos.shared.tls_certificate import client_context
-from tutor.backends.base import (
-    RETRY_SECONDS,
-    TEST_PASSAGE,
-    TEST_QUERY,
-    GenerationFailed,
-    ServerFailed,
-    ServerUnavailable,
-)
+from protos.shared.web_addresses import is_loopback
+from tutor.backends.base import TEST_PASSAGE, TEST_QUERY, GenerationFailed, ServerFailed, ServerUnavailable
 from tutor.backends.chat_completion import (
     BYTES_PER_TOKEN,
-    MalformedReply,
     Reply,
-    ReplyFailed,
     copying_task,
+    events_in,
     prompts,
     read_reply,
+)
+from tutor.backends.refusals import (
+    KEY_VARIABLE,
+    Misconfigured,
+    NoSuchModel,
+    ParameterRefused,
+    PromptRejected,
+    refusal,
 )
 from tutor.cancellation import Stop, Stopped
 from tutor.errors import SetupError
 
-KEY_VARIABLE = "HOMEROOM_TUTOR_API_KEY"
-
 MAX_TOKEN_BYTES = 1024
 """Upper limit: each token is sent as an event of about 300 bytes."""
-MAX_LIST_BYTES = 1024 * 1024
+MAX_BODY_BYTES = 1024 * 1024
+"""Of a response, in addition to its tokens."""
 POLL_SECONDS = 0.1
 """How often cancellation is checked."""
 PAUSES_SECONDS = (0.25, 1.0)
-"""Before the second and third attempt. If the server asks for a longer pause, the caller has to retry."""
-RETRY_SECONDS_MAX = 300.0
+"""Before the second and third attempt."""
 NAMED_MODELS_MAX = 10
 
-_TOO_LONG = frozenset({400, 413, 422})
-"""Statuses for a prompt that exceeds the context length, among other errors."""
-_OPTIONAL = frozenset({"max_tokens", "temperature"})
 _CAUSES: dict[type[BaseException], str] = {
-    ConnectionRefusedError: "nothing listens at --base-url",
-    socket.gaierror: "the host in --base-url is unknown",
+    ConnectionRefusedError: "nothing listens at {}",
+    socket.gaierror: "the host in {} is unknown",
     ssl.SSLCertVerificationError: "its certificate is not trusted; SSL_CERT_FILE can name the authority's",
     ssl.SSLError: "it does not speak https",
 }
-
 
 log = Logger(__name__)
 
 
 class ServerUnusable(SetupError):
-    """A configuration error: the address, the key or the model's name is wrong."""
+    """A configuration error: the address, the proxy, the key or a setting of the model is wrong."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -148,7 +142,7 @@ class OpenAIBackend:
     def explain(self, task: str, passages: Sequence[str], stop: Stop) -> str:
         """An explanation that reaches the token limit ends with an ellipsis. Raises as `generate`."""
         reply = self._reply(task, passages, stop)
-        text = self._answer(replace(reply, finished=True))
+        text = self._answer(replace(reply, finished=True) if reply.answer or reply.reasoned else reply)
         return text if reply.finished else f"{text}…"
 
     def _reply(self, task: str, passages: Sequence[str], stop: Stop) -> Reply:
@@ -170,10 +164,8 @@ class OpenAIBackend:
         ServerUnavailable, GenerationFailed and Stopped."""
         try:
             _run(self._test(), self._timeouts.load, stop)
-        except ServerFailed as refused:
-            if 300 <= refused.status < 500 and refused.status not in (408, 425, 429):
-                raise ServerUnusable(str(refused)) from None
-            raise
+        except (Misconfigured, PromptRejected) as refused:
+            raise ServerUnusable(str(refused)) from None
         except TimeoutError:
             raise ServerUnavailable(f"the model did not answer within {self._timeouts.load:g} s") from None
 
@@ -200,9 +192,7 @@ class OpenAIBackend:
         for prompt in longer:
             try:
                 return await self._retried(prompt)
-            except ServerFailed as refused:
-                if refused.status not in _TOO_LONG:
-                    raise
+            except PromptRejected as refused:
                 log.warning("trying again with fewer passages", why=str(refused))
         return await self._retried(shortest)
 
@@ -210,8 +200,8 @@ class OpenAIBackend:
         prompt = next(prompts(copying_task(TEST_QUERY), [f"Replication\n{TEST_PASSAGE}"], 0))
         try:
             reply = await self._server.reply(prompt, self._generation)
-        except ServerFailed as refused:
-            if refused.status == 404 and (names := await self._server.model_names()):
+        except NoSuchModel as refused:
+            if names := await self._server.model_names():
                 raise ServerUnusable(f"{refused}; its models: {', '.join(names)}") from None
             raise
         length = await self._server.context_length()
@@ -249,13 +239,7 @@ class OpenAIBackend:
             what = "the model returned an empty reply"
         else:
             return reply.answer
-        raise GenerationFailed(f"{what}: try --reasoning-effort none, or more --max-tokens")
-
-
-class _ParameterRefused(Exception):
-    def __init__(self, name: str) -> None:
-        super().__init__(name)
-        self.name = name
+        raise GenerationFailed(f"{what}: lower --reasoning-effort, or raise --max-tokens")
 
 
 class _Server:
@@ -268,66 +252,43 @@ class _Server:
         self._url = url
         self._key = key
         self._connect_seconds = connect_seconds
+        self._proxy = _proxy_for(url)
         self._tls = _tls_context()
         self._refused: frozenset[str] = frozenset()
         """The parameters that the model has refused."""
 
     async def reply(self, prompt: str, generation: Generation) -> Reply:
-        """OpenAI's and Azure's reasoning models refuse two parameters, and other servers may not know their
-        replacement. So the first refusal decides. Raises ServerUnavailable and GenerationFailed."""
+        """Hosted models refuse some parameters, and other servers may not know their replacement. So the
+        first refusal decides. Raises ServerUnavailable and GenerationFailed."""
         while True:
             try:
-                return await self._attempt(prompt, generation, self._refused)
-            except _ParameterRefused as refused:
-                self._refused |= {refused.name}
+                return await self._attempt(self._request(prompt, generation), generation.max_tokens)
+            except ParameterRefused as refused:
+                self._refused |= {str(refused)}
 
-    async def _attempt(self, prompt: str, generation: Generation, without: frozenset[str]) -> Reply:
-        request: dict[str, Any] = {
+    def _request(self, prompt: str, generation: Generation) -> dict[str, object]:
+        """It asks for a stream, whose beginning shows that the model is loaded."""
+        request = {
             "model": self.model,
             "messages": [{"role": "user", "content": prompt}],
-            "max_completion_tokens" if "max_tokens" in without else "max_tokens": generation.max_tokens,
+            "max_completion_tokens" if "max_tokens" in self._refused else "max_tokens": generation.max_tokens,
             "stream": True,
+            "temperature": 0,
+            "reasoning_effort": generation.reasoning_effort,
         }
-        if "temperature" not in without:
-            request["temperature"] = 0
-        if generation.reasoning_effort is not None:
-            request["reasoning_effort"] = generation.reasoning_effort
-        try:
-            async with (
-                self._client() as client,
-                client.stream("POST", "/v1/chat/completions", json=request) as response,
-            ):
-                self.last_reaction = time.monotonic()
-                if (
-                    response.status_code == 400
-                    and (name := await _unsupported(response)) in _OPTIONAL - without
-                ):
-                    raise _ParameterRefused(name)
-                if response.status_code != 200:
-                    failure = self._failure(response)
-                    failure.status = response.status_code
-                    raise failure
-                kind = response.headers.get("Content-Type", "")
-                if not kind.startswith("text/event-stream") or "Content-Encoding" in response.headers:
-                    raise GenerationFailed("the model server did not stream its reply")
-                return await read_reply(_bounded(response, generation.max_tokens * MAX_TOKEN_BYTES))
-        except MalformedReply as error:
-            raise GenerationFailed(f"the model server's reply cannot be read: {error}") from None
-        except ReplyFailed:
-            failed = "the model server ended its reply with an error: its log may say why"
-            raise GenerationFailed(failed, is_transient=True) from None
-        except EOFError:
-            raise ServerUnavailable(
-                "the model server ended the stream before the reply", is_transient=True
-            ) from None
-        except (httpx.ConnectError, httpx.ConnectTimeout) as error:
-            raise ServerUnavailable(
-                f"the model server cannot be reached: {_cause(error)}", is_transient=True
-            ) from None
-        except httpx.HTTPError as error:
-            raise ServerUnavailable(
-                f"the connection to the model server broke: {_cause(error)}", is_transient=True
-            ) from None
+        return {
+            name: value for name, value in request.items() if name not in self._refused and value is not None
+        }
+
+    async def _attempt(self, request: dict[str, object], max_tokens: int) -> Reply:
+        async with self._response("POST", "/v1/chat/completions", request) as response:
+            self.last_reaction = time.monotonic()
+            events = await _events(response, MAX_BODY_BYTES + max_tokens * MAX_TOKEN_BYTES)
+        error = next((each for each in events if isinstance(each, dict) and each.get("error")), None)
+        if error or not response.is_success:
+            retry_after = response.headers.get("Retry-After", "")
+            raise refusal(response.status_code, error or events[0], request, bool(self._key), retry_after)
+        return read_reply(events)
 
     async def context_length(self) -> int | None:
         """The loaded model's context length, if the server is Ollama, which truncates longer prompts
@@ -346,61 +307,30 @@ class _Server:
 
     async def _listed(self, path: str, field: str) -> list[dict[str, Any]]:
         """The objects in a list of the API; empty if the server lacks it."""
-        try:
-            async with (
-                asyncio.timeout(self._connect_seconds),
-                self._client() as client,
-                client.stream("GET", path) as response,
-            ):
-                content = b"".join([chunk async for chunk in _bounded(response, MAX_LIST_BYTES)])
-                return [each for each in json.loads(content)[field] if isinstance(each, dict)]
-        except (
-            httpx.HTTPError,
-            TimeoutError,
-            MalformedReply,
-            ValueError,
-            LookupError,
-            TypeError,
-            RecursionError,
-        ):
-            return []
+        with suppress(ServerFailed, TimeoutError, LookupError, TypeError):
+            async with asyncio.timeout(self._connect_seconds), self._response("GET", path) as response:
+                events: list[Any] = await _events(response, MAX_BODY_BYTES)
+                return [each for each in events[0][field] if isinstance(each, dict)]
+        return []
 
-    def _client(self) -> httpx.AsyncClient:
-        """A new client for each request. It uses no proxy and follows no redirects."""
+    @asynccontextmanager
+    async def _response(self, method: str, path: str, body: object = None) -> AsyncGenerator[httpx.Response]:
+        """Uses a new connection, and follows no redirects. Raises ServerUnavailable."""
         headers = {"Accept-Encoding": "identity"}
         if self._key:
             headers["Authorization"] = f"Bearer {self._key}"
-        return httpx.AsyncClient(
-            base_url=self._url,
-            headers=headers,
-            timeout=httpx.Timeout(None, connect=self._connect_seconds),
-            verify=self._tls,
-            trust_env=False,
-            follow_redirects=False,
-        )
-
-    def _failure(self, response: httpx.Response) -> ServerFailed:
-        """The error for a status other than 200."""
-        status = response.status_code
-        refuses = f"the model server refuses (HTTP {status})"
-        match status:
-            case 401 | 403:
-                wrong = "is wrong" if self._key else "is not set"
-                return ServerUnavailable(f"{refuses}: {KEY_VARIABLE} {wrong}")
-            case 404:
-                return ServerUnavailable(f"{refuses}: it has no model {self.model!r}, or --base-url is wrong")
-            case 429 | 502 | 503 | 504:
-                seconds = _retry_after(response)
-                is_transient = seconds is None or seconds <= PAUSES_SECONDS[-1]
-                return ServerUnavailable(
-                    f"{refuses}: it is busy or starting", seconds or RETRY_SECONDS, is_transient
-                )
-            case _ if status in _TOO_LONG:
-                hint = "its log says why; --context-length may be more than the model's"
-                return GenerationFailed(f"{refuses}: {hint}")
-            case _ if 300 <= status < 400:
-                return ServerUnavailable(f"{refuses}: it redirects to another address than --base-url")
-        return GenerationFailed(f"{refuses}: its log may say why", is_transient=status >= 500)
+        timeout = httpx.Timeout(None, connect=self._connect_seconds)
+        try:
+            async with (
+                httpx.AsyncClient(
+                    timeout=timeout, verify=self._tls, proxy=self._proxy, trust_env=False
+                ) as client,
+                client.stream(method, self._url + path, headers=headers, json=body) as response,
+            ):
+                yield response
+        except (httpx.HTTPError, ssl.SSLError) as error:
+            problem = _connection_problem(error, "https_proxy" if self._proxy else "--base-url")
+            raise ServerUnavailable(problem, is_transient=True) from None
 
 
 @cache
@@ -440,48 +370,62 @@ async def _hold(lock: threading.Lock) -> AsyncGenerator[None]:
         lock.release()
 
 
-async def _bounded(response: httpx.Response, room: int) -> AsyncGenerator[bytes]:
+async def _events(response: httpx.Response, max_bytes: int) -> list[object]:
+    body = bytearray()
     async for chunk in response.aiter_raw():
-        room -= len(chunk)
-        if room < 0:
-            raise MalformedReply("it is too long")
-        yield chunk
+        body += chunk
+        if len(body) > max_bytes:
+            raise GenerationFailed("the model server's reply is too long")
+    is_streamed = response.headers.get("Content-Type", "").startswith("text/event-stream")
+    return events_in(bytes(body), is_streamed and response.is_success)
 
 
-async def _unsupported(response: httpx.Response) -> str:
-    """The parameter that the error names as unsupported, if any."""
-    try:
-        error = json.loads(b"".join([chunk async for chunk in _bounded(response, MAX_LIST_BYTES)]))["error"]
-        return str(error["param"]) if error["code"] in ("unsupported_parameter", "unsupported_value") else ""
-    except MalformedReply, ValueError, LookupError, TypeError, RecursionError:
-        return ""
-
-
-def _retry_after(response: httpx.Response) -> float | None:
-    """In seconds. None if the header is missing or has a date."""
-    value = response.headers.get("Retry-After", "").strip()
-    return min(float(value[:9]), RETRY_SECONDS_MAX) if value.isascii() and value.isdigit() else None
-
-
-def _cause(error: BaseException) -> str:
+def _connection_problem(error: Exception, setting: str) -> str:
+    """`setting` names the machine that the tutor connects to."""
+    if isinstance(error, httpx.ProxyError):
+        why = (
+            "needs a correct user name and password" if str(error).startswith("407") else "refuses to connect"
+        )
+        return f"the model server cannot be reached: the proxy in https_proxy {why}"
+    if not isinstance(error, httpx.ConnectError | httpx.ConnectTimeout):
+        return f"the connection to the model server broke: {type(error).__name__}"
     link: BaseException | None = error
     while link is not None:
         for kind, cause in _CAUSES.items():
             if isinstance(link, kind):
-                return cause
+                return f"the model server cannot be reached: {cause.format(setting)}"
         link = link.__cause__ or link.__context__
-    return type(error).__name__
+    return f"the model server cannot be reached: no connection to {setting}"
+
+
+def _proxy_for(url: str) -> str | None:
+    """Without https, a proxy would read the key and the questions."""
+    server, proxy = urlsplit(url), getproxies().get("https")
+    if (
+        not proxy
+        or server.scheme != "https"
+        or is_loopback(server.hostname or "")
+        or proxy_bypass(server.netloc)
+    ):
+        return None
+    proxy = proxy if "://" in proxy else f"http://{proxy}"
+    if not _is_http_url(proxy):
+        raise ServerUnusable("https_proxy must be like http://HOST:PORT")
+    return proxy
+
+
+def _is_http_url(url: str) -> bool:
+    with suppress(ValueError):
+        parts = urlsplit(url)
+        is_plain = not (parts.query or parts.fragment)
+        return parts.scheme in ("http", "https") and bool(parts.hostname) and parts.port != 0 and is_plain
+    return False
 
 
 def _checked_url(base_url: str) -> str:
-    try:
-        parts = urlsplit(base_url)
-        is_valid = parts.scheme in ("http", "https") and bool(parts.hostname) and parts.port != 0
-    except ValueError:
-        is_valid = False
-    if not is_valid or parts.query or parts.fragment:
+    if not _is_http_url(base_url):
         raise ServerUnusable("--base-url must be like http://127.0.0.1:8000")
-    if "@" in parts.netloc:
+    if "@" in urlsplit(base_url).netloc:
         raise ServerUnusable(
             f"--base-url must not contain a user name or password; set {KEY_VARIABLE} instead"
         )

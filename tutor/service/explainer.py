@@ -8,7 +8,8 @@ from pathlib import Path
 from protos import tutor_pb2
 from protos.shared.logs import Logger
 from tutor.backends.base import GenerationFailed, ServerFailed, ServerUnavailable
-from tutor.backends.openai import KEY_VARIABLE, Generation, OpenAIBackend, ServerUnusable
+from tutor.backends.openai import Generation, OpenAIBackend, ServerUnusable
+from tutor.backends.refusals import KEY_VARIABLE
 from tutor.cancellation import Stop, Stopped
 from tutor.explaining import explain_quotes
 from tutor.service import codec
@@ -23,7 +24,7 @@ _SETTING_NAMES = {
     "--base-url": "its url",
     "--context-length": "context_length",
     "--max-tokens": "max_tokens",
-    "--reasoning-effort none": 'reasoning_effort = "none"',
+    "--reasoning-effort": "reasoning_effort",
 }
 """The backend's errors name the options of `serve`."""
 

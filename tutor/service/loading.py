@@ -28,6 +28,7 @@ from tutor.backends.embedder import Embedder
 from tutor.backends.gpt2 import Writer, load_prepared, load_writer
 from tutor.backends.gpt2_weights import ADAPTER, gpt2
 from tutor.backends.hub import HubModel, HubUnreachable
+from tutor.backends.refusals import KEY_VARIABLE
 from tutor.cancellation import Stop, Stopped
 from tutor.draft_check import CHECK_FILE, load_check
 from tutor.explaining import ExplainingPipeline
@@ -169,7 +170,7 @@ def load_remote(
 
     The API key comes from the environment. Raises ServerUnusable, CalibrationUnreadable and Stopped.
     """
-    from tutor.backends.openai import KEY_VARIABLE, OpenAIBackend  # noqa: PLC0415  (imports an HTTP client)
+    from tutor.backends.openai import OpenAIBackend  # noqa: PLC0415  (imports an HTTP client)
 
     key = os.environ.get(KEY_VARIABLE, "")
     backend = OpenAIBackend(base_url, model, key, generation, closing=stop)

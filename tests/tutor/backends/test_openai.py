@@ -34,7 +34,8 @@ from tests.waiting import DEADLINE_SECONDS, eventually
 from tutor.__main__ import main
 from tutor.backends import openai
 from tutor.backends.base import LEXICAL_MODEL_NAME, GenerationFailed, ServerUnavailable
-from tutor.backends.openai import KEY_VARIABLE, Generation, OpenAIBackend, ServerUnusable, Timeouts
+from tutor.backends.openai import Generation, OpenAIBackend, ServerUnusable, Timeouts
+from tutor.backends.refusals import KEY_VARIABLE
 from tutor.cancellation import Stop
 from tutor.generative import MAX_REPLY_CHARS, UNQUOTED_MARK, GenerativePipeline
 
@@ -406,7 +407,7 @@ async def test_retry_after_is_passed_on(chat: ChatServer) -> None:
         (raw(b'data: {"choices": [[]]}\n\n'), INTERNAL, "no chat completion", 1),
         (raw(b"data: " + b"[" * 50_000 + b"\n\n"), INTERNAL, "no chat completion", 1),
         (raw(b'data: {"error": {"message": "sk-secret"}}\n\n'), INTERNAL, "with an error", 3),
-        (raw(b"data: " + b"a" * 200_000), INTERNAL, "a line is too long", 1),
+        (raw(b"data: " + b"a" * 3_000_000), INTERNAL, "too long", 1),
     ],
 )
 async def test_a_broken_or_malformed_stream_is_an_error(
@@ -595,13 +596,3 @@ async def test_sigterm_ends_the_wait_for_the_model_server(chat: ChatServer, tmp_
         if tutor.returncode is None:
             tutor.kill()
             await tutor.wait()
-
-
-async def test_a_reasoning_model_is_asked_without_the_parameters_that_it_refuses() -> None:
-    async with ChatServer() as chat:
-        chat.reply, chat.reasons = "A counter.", True
-        backend = OpenAIBackend(chat.url, "large")
-        for requests in (3, 4):
-            assert await asyncio.to_thread(backend.explain, QUERY, [CLOCKS.text], Stop()) == chat.reply
-            assert len(chat.asked) == requests
-        assert chat.asked[-1]["max_completion_tokens"] == chat.asked[0]["max_tokens"]
