@@ -20,11 +20,30 @@ _BETWEEN_HOURS = {
     "+8:45": "Australia/Eucla",
     "+9:30": "Australia/Darwin",
 }
+_USUAL_NAMES = {
+    "America/Los_Angeles": "pacific pt pst pdt",
+    "America/Denver": "mountain mt mst mdt",
+    "America/Chicago": "central ct cst cdt",
+    "America/New_York": "eastern et est edt",
+    "America/Halifax": "atlantic",
+    "America/Anchorage": "alaska",
+    "Pacific/Honolulu": "hawaii",
+    "Europe/London": "uk british bst",
+    "Europe/Berlin": "central_european cest german deutsche deutscher mitteleuropäischer mez mesz",
+    "Asia/Kolkata": "india",
+    "Asia/Shanghai": "china",
+    "Australia/Sydney": "australian_eastern aest aedt",
+    "Pacific/Auckland": "new_zealand",
+}
+"""The tz database has EST and MST too, but without the summer time that people expect."""
+_AROUND_NAME = re.compile(r"^us_|(?:_standard|_daylight)?_(?:time|zeit)(?:_?zone)?$")
 
 
 def zone_named(word: str) -> str:
-    """Reads a name of the tz database, in any case. Raises BadValue."""
-    if zone := _zones().get(_key(word)):
+    """Reads a name of the tz database, or a usual one such as "Pacific time". Raises BadValue."""
+    name = _AROUND_NAME.sub("", _key(word))
+    usual = (zone for zone, names in _USUAL_NAMES.items() if name in names.split())
+    if zone := next(usual, None) or _zones().get(name):
         return zone
     raise BadValue(_not_a_zone(word, _key(word)))
 

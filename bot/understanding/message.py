@@ -240,7 +240,7 @@ def _without_other_words(reading: Reading) -> Reading:
 
     def adds_name(row: Mapping[str, str]) -> bool:
         added = (word for name, word in row.items() if reading.words.get(name) != word)
-        return any(word.istitle() and not any(map(str.isdigit, word)) for word in added)
+        return any((word.istitle() or " " in word) and not any(map(str.isdigit, word)) for word in added)
 
     return replace(reading, more_rows=tuple(filter(adds_name, reading.more_rows)))
 

@@ -8,7 +8,7 @@ from bot import arguments
 from bot.arguments.sections import SECTION, by_section
 from bot.arguments.timely_work import on_grades
 from bot.chat import Chat
-from bot.client import ListSlice, Submission
+from bot.client import Assignment, ListSlice, Section, Submission
 from bot.commands.assignments.assignments import (
     CHOSEN_ASSIGNMENT,
     find_assignment,
@@ -45,8 +45,11 @@ class StatsArgs(TypedDict):
     CHOSEN_ASSIGNMENT,
     Option(
         "about",
-        N_("What do you want to know? released: whether students have their grades; graders: a comparison."),
-        parse=arguments.one_of("released", "graders"),
+        N_(
+            "What do you want to know? released: whether students have their grades; graders or sections: "
+            "a comparison."
+        ),
+        parse=arguments.one_of("released", "graders", "sections"),
     ),
     SECTION,
     title=N_("Statistics"),
@@ -55,6 +58,8 @@ class StatsArgs(TypedDict):
 @by_section("stats")
 async def show_statistics(chat: Chat, values: StatsArgs) -> Reply:
     assignment = await find_assignment(chat, values["assignment"])
+    if values["about"] == "sections":
+        return await _compare_sections(chat, assignment)
     stats = await chat.lms.statistics(assignment.id)
     title = assignment.label
     if values["about"] == "graders":
@@ -116,6 +121,24 @@ async def show_statistics(chat: Chat, values: StatsArgs) -> Reply:
         _("Students"),
     )
     return replace(reply, chart=chart)
+
+
+async def _compare_sections(chat: Chat, assignment: Assignment) -> Reply:
+    rows = []
+    for section in await chat.lms.get_all(Section):
+        stats = await chat.in_sections([section.id]).lms.statistics(assignment.id)
+        summary = _(
+            "mean {mean}, median {median}, graded: {count}",
+            mean=phrases.format_points(stats.mean_hundredths),
+            median=phrases.format_points(stats.median_hundredths),
+            count=len(stats.scores_hundredths),
+        )
+        rows.append((section.id, summary if stats.scores_hundredths else _("Nothing is graded yet.")))
+    return card(
+        _("{assignment} by section", assignment=assignment.label),
+        facts(*rows) if rows else _("The course has no sections."),
+        buttons=[button(_("Statistics"), "stats", assignment.id)],
+    )
 
 
 def _released(title: str, released: int, expected: int) -> str:

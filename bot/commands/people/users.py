@@ -10,6 +10,7 @@ from bot.chat import Chat
 from bot.client import NewDisabling, NewLinkCodes, NewUser, User
 from bot.commands.people import router
 from bot.commands.people.sign_in_links import one_link
+from bot.commands.people.user_sentences import add_username, link_after_sentence
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.bad_values import BadValue
@@ -79,10 +80,12 @@ async def _ask_about_past_student(chat: Chat, values: AddUserArgs) -> Reply | No
         N_("What is their first password? Type - for a sign-in link instead."),
         parse=arguments.new_password_or_none,
         choices=arguments.fixed_choices({arguments.NONE: N_("A sign-in link")}),
+        known=link_after_sentence,
     ),
     confirm=Confirmation(
         _ask_about_past_student, when=N_("It asks first if a past student has the user name.")
     ),
+    sentence_row=add_username,
     label=N_("Add a user"),
 )
 async def add_user(chat: Chat, values: AddUserArgs) -> Reply:

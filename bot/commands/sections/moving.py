@@ -7,6 +7,7 @@ from bot.arguments.student_lists import STUDENT_LIST, names_of
 from bot.chat import Chat
 from bot.client import NewSections, Section
 from bot.commands.sections import router
+from bot.commands.sections.move_sentences import with_implied_moves
 from bot.core.declarations.arg_kinds import TextArg
 from bot.core.declarations.args import Choice
 from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Prepared
@@ -68,6 +69,7 @@ async def preview_move(chat: Chat, values: MoveArgs) -> Card:
         input=Input(Kind.LINE, meaning=Meaning(Sort.SECTION)),
     ),
     confirm=Confirmation(preview_move),
+    sentence_tags=with_implied_moves,
     submit_label=N_("Move"),
     title=N_("Move to a section"),
 )

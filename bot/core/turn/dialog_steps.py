@@ -182,10 +182,10 @@ def differing(command: Command, rows: Sequence[Mapping[str, str]]) -> tuple[str,
 
 
 def with_rows(command: Command, dialog: Dialog, rows: Sequence[Mapping[str, str]]) -> Dialog:
-    """Makes the dialog the first of the rows. A draft and a secret are for one row only."""
+    """Makes the dialog the first of the rows. A draft and a typed secret are for one row only."""
     if not (names := differing(command, rows)):
         return dialog
-    if command.collects or command.takes_secret:
+    if command.collects or any(isinstance(arg, SecretArg) and not arg.known for arg in command.args):
         return with_unused(dialog, filter(None, (row.get(names[0]) for row in rows[1:])))
     distinct = {frozenset(row.items()): dict(row) for row in rows}
     return replace(dialog, batch=Batch(tuple(distinct.values()), names))

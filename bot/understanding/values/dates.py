@@ -366,7 +366,8 @@ def _clock_of(zone: str, now: datetime) -> tuple[timedelta | None, ...]:
 
 async def read_zone(slot: Slot) -> list[str]:
     """If the zones of one name have different clocks, the command lists them and asks."""
-    typed = slot.one()
+    said = slot.words("")
+    typed = next(filter(slot.arg.takes, said), "".join(said[:1]))  # "in Vancouver, so Pacific time"
     if offset := re.fullmatch(r"(?:UTC|GMT) ?([+-]\d\d?)(?::00)?", typed.upper()):
         return [f"Etc/GMT{-int(offset[1]):+}"]  # these names have the opposite sign
     # Spain is not Port of Spain.
