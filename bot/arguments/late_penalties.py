@@ -104,15 +104,15 @@ def _in_largest_unit(minutes: int) -> tuple[int, str]:
 def _rows_of(words: str) -> list[Cells]:
     policy = parse(words)
     if policy.percent:
-        return [_row("every", policy.interval // _MINUTE, policy.percent)]
-    return [_row("after", step.after_minutes, step.percent) for step in policy.steps]
+        return [row("every", policy.interval // _MINUTE, str(policy.percent))]
+    return [row("after", step.after_minutes, str(step.percent)) for step in policy.steps]
 
 
-def _row(when: str, minutes: int, percent: int) -> Cells:
+def row(when: str, minutes: int, percent: str) -> Cells:
     if not minutes:
-        return "once", "1", "day", str(percent)
+        return "once", "1", "day", percent
     count, unit = _in_largest_unit(minutes)
-    return when, str(count), unit, str(percent)
+    return when, str(count), unit, percent
 
 
 def _words_of(rows: Sequence[Cells]) -> str:

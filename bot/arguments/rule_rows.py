@@ -54,29 +54,29 @@ _PERCENT_MINIMUMS = ("minimum_each", "minimum")
 _MINIMUMS = (*_PERCENT_MINIMUMS, "missed", "passed")
 
 
-class _Row(NamedTuple):
+class RuleRow(NamedTuple):
     kind: str
-    work: str
-    groups: str
-    bonus: str
-    replaces: str
-    source: str
-    weights: str
-    ranks: str
-    added: str
-    full: str
-    unit: str
-    least: str
-    dropped: str
-    missed: str
-    floor: str
-    below: str
-    cap: str
-    share: str
-    passed: str
-    each: str
-    exam: str
-    limit: str
+    work: str = ""
+    groups: str = ""
+    bonus: str = ""
+    replaces: str = "lower"
+    source: str = ""
+    weights: str = ""
+    ranks: str = ""
+    added: str = ""
+    full: str = ""
+    unit: str = "%"
+    least: str = ""
+    dropped: str = ""
+    missed: str = ""
+    floor: str = ""
+    below: str = ""
+    cap: str = ""
+    share: str = ""
+    passed: str = ""
+    each: str = ""
+    exam: str = ""
+    limit: str = ""
 
 
 def rule_rows(names: Names) -> Rows:
@@ -150,7 +150,15 @@ def _item(word: str) -> str:
 
 
 def _items(work: RuleWork) -> list[str]:
-    return [*(ROW_NAME + quote(name, safe="!*'()") for name in work.group_names), *work.assignment_ids]
+    return [*map(group_item, work.group_names), *work.assignment_ids]
+
+
+def group_item(name: str) -> str:
+    return ROW_NAME + quote(name, safe="!*'()")
+
+
+def named_groups(row: RuleRow) -> Sequence[str]:
+    return _work(f"{row.work} {row.groups} {row.bonus} {row.source} {row.exam}").group_names
 
 
 def _work(cell: str) -> RuleWork:
@@ -168,9 +176,9 @@ def _weights_by_item(cell: str) -> tuple[tuple[str, int], ...]:
     return tuple((item, arguments.percent(weight)) for item, _sign, weight in pairs)
 
 
-def _cells(rule: TotalRule) -> _Row:
+def _cells(rule: TotalRule) -> RuleRow:
     items, weights, amount = _items(rule.work), [*map(plain_points, rule.weights)], plain_points(rule.amount)
-    return _Row(
+    return RuleRow(
         kind=rule.kind.value,
         work=" ".join(items),
         groups=" ".join(items),
@@ -196,7 +204,7 @@ def _cells(rule: TotalRule) -> _Row:
     )
 
 
-def _rule(row: _Row) -> TotalRule:
+def _rule(row: RuleRow) -> TotalRule:
     weights = parse_weights(row.ranks)
     if by_item := dict(_weights_by_item(row.weights)):
         if not by_item.keys() >= set(row.groups.split()):
@@ -221,7 +229,7 @@ def _rule(row: _Row) -> TotalRule:
     return with_limit(rule, row.limit)
 
 
-def _rules(row: _Row) -> list[TotalRule]:
+def _rules(row: RuleRow) -> list[TotalRule]:
     """A minimum in each part is stored as one rule for each."""
     if row.kind.lower() != "minimum_each":
         return [_rule(row)]
@@ -229,4 +237,4 @@ def _rules(row: _Row) -> list[TotalRule]:
 
 
 def _typed(rows: Sequence[Cells]) -> str:
-    return "\n".join(rule_text(rule, Names()) for cells in rows for rule in _rules(_Row(*cells)))
+    return "\n".join(rule_text(rule, Names()) for cells in rows for rule in _rules(RuleRow(*cells)))

@@ -232,7 +232,7 @@ class Dialog:
     unused: tuple[str, ...] = ()
     """The parts of the user's plain messages that are in no argument. The card shows them."""
     rejected: dict[str, list[str]] = field(default_factory=dict)
-    """The invalid word of a form's field and the reason, by argument, until it has a value."""
+    """An invalid field of a form or unfinished rows, with the reason, until the argument has a value."""
     zone: str = ""
     """The time zone of the dates in `words`. Empty if the command takes none."""
     on_yes: str = ""

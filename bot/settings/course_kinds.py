@@ -37,7 +37,7 @@ def _scale(words: str) -> tuple[Letter, ...]:
 
 SCALE = ValueKind(
     _scale,
-    Input(Kind.TEXT, rows=LETTER_ROWS, meaning=Meaning(Sort.NAMED_NUMBERS)),
+    Input(Kind.TEXT, rows=LETTER_ROWS),
     lambda letters: scale_text(LetterScale(letters=letters)),
 )
 NUMBERS = ValueKind(

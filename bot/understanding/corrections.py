@@ -13,7 +13,7 @@ from bot.core.declarations.meanings import Sort
 from bot.core.declarations.understanding import Reading, Sense
 from bot.core.i18n import _
 from bot.core.messages import UNDO, Role
-from bot.core.turn.dialog_steps import awaited_text
+from bot.core.turn.dialog_steps import awaited_text, unfinished
 from bot.understanding.guess import CANCEL, FLOOR, STAFF_FLOOR, Guess
 from bot.understanding.intents import CORRECTION, NONE, QUESTION, Intent, Template, family, intents
 from bot.understanding.message import Message
@@ -141,7 +141,7 @@ async def _changed(
     """All words of the dialog after the message. A removed one is empty."""
     command = message.chat.registry.commands[dialog.command]
     given = {name: word for name, word in dialog.words.items() if name != dialog.asking}
-    known = _as_options(command, given, spans)
+    known = _as_options(command, given | unfinished(command, dialog), spans)
     if dialog.confirmed and command.grades and {"submission", "points"} <= {span.arg for span in spans}:
         known.pop("feedback", None)  # "and Ben 10" is a grade of its own, unlike "the same for Ben"
     added = [] if dialog.confirmed or command.collects else _added_targets(command, message.text, spans)

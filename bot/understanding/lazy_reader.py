@@ -32,7 +32,7 @@ class LazyReader:
     def wanted_arg(self, dialog: Dialog) -> str:
         intent = intents().get(dialog.intent)
         groups = intent.asks if intent else ()
-        return next((group[0] for group in groups if dialog.words.keys().isdisjoint(group)), "")
+        return next((group[0] for group in groups if {*dialog.words, *dialog.rejected}.isdisjoint(group)), "")
 
     async def study_in(self, text: str) -> StudyReading:
         async with self._encoding:

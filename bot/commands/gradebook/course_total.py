@@ -29,6 +29,7 @@ from bot.client import (
     weights_change,
 )
 from bot.commands.gradebook import router
+from bot.commands.gradebook.group_sentences import GROUPS, with_listed_groups
 from bot.commands.gradebook.left_out_work import (
     Placed,
     Question,
@@ -38,6 +39,7 @@ from bot.commands.gradebook.left_out_work import (
     with_moves,
 )
 from bot.commands.gradebook.open_work import with_open_work
+from bot.commands.gradebook.rule_sentences import RULES, add_named_groups
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Listing, Row, Table, facts
@@ -46,7 +48,6 @@ from bot.core.declarations.arg_kinds import CHANGE
 from bot.core.declarations.args import Choice, Option, PartQuestion
 from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Prepared
 from bot.core.declarations.inputs import Input, Kind
-from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.errors import BadArgument, asking_again, unless_failed
 from bot.core.i18n import N_, _, ngettext, unless_zero
@@ -350,7 +351,7 @@ async def _present(chat: Chat, values: _GivenGroups) -> Present:
         hint=N_('A line for each, with its weight and its titles: Homework 40 drop 1: "Clocks" "Logs"'),
         none_word="none",
         rows=group_rows(),
-        meaning=Meaning(Sort.GROUPS),
+        meaning=GROUPS,
     ),
     Option(
         "rules",
@@ -362,7 +363,7 @@ async def _present(chat: Chat, values: _GivenGroups) -> Present:
         label=N_("Rules"),
         input=Input(Kind.TEXT, rows=rule_rows(Names())),
         none_word="none",
-        meaning=Meaning(Sort.RULES),
+        meaning=RULES,
     ),
     Option(
         "others",
@@ -375,6 +376,8 @@ async def _present(chat: Chat, values: _GivenGroups) -> Present:
     present=_present,
     label=N_("Weights"),
     confirm=Confirmation(preview_weights, when=N_("Asks for confirmation before it changes the definition.")),
+    sentence_tags=with_listed_groups,
+    sentence_row=add_named_groups,
 )
 async def set_weights(chat: Chat, values: WeightsArgs) -> Reply:
     if values["groups"] is None and values["rules"] is None:

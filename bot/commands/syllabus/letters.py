@@ -11,6 +11,7 @@ from bot.client import ChangedRules, CourseRules, LmsClient, LmsError, Progress,
 from bot.commands.gradebook.open_work import with_open_work
 from bot.commands.routing import menu_button
 from bot.commands.syllabus import router
+from bot.commands.syllabus.letter_sentences import SCALE, with_whole_scale
 from bot.commands.syllabus.rule_changes import set_rules
 from bot.core.bad_values import BadValue
 from bot.core.blocks import facts
@@ -70,8 +71,9 @@ def _standard_scale(chat: Chat, values: object) -> list[Button]:
     N_("show or define the letter grades"),
     f"/letters {EXAMPLE}",
     STUDENTS | STAFF,
-    *LETTERS.args(rest=True, other_ways=_standard_scale),
+    *LETTERS.args(rest=True, other_ways=_standard_scale, meaning=SCALE),
     present=_present_letters,
+    sentence_tags=with_whole_scale,
     label=N_("Letter grades"),
     confirm=Confirmation(preview, when=N_("Asks for confirmation before it changes the definition.")),
 )

@@ -13,13 +13,14 @@ from bot.core.dialogs.cards import Cards
 from bot.core.dialogs.dialog_replies import Advance, DialogReplies, with_unused
 from bot.core.dialogs.questions import Questions, choice_values
 from bot.core.dialogs.row_names import row_line
+from bot.core.dialogs.unfinished_rows import gap_in, so_far
 from bot.core.drafts.drafts import Drafts
 from bot.core.errors import LmsError
 from bot.core.i18n import AnyText, _, ngettext
 from bot.core.messages import Awaited, Reply
 from bot.core.phrases import shorten
 from bot.core.references import is_item_id, reference, refers_to
-from bot.core.richtext import Content, lines, plain, quote
+from bot.core.richtext import Content, Text, lines, quote
 from bot.core.sentences import CommandName, joined
 from bot.core.turn import dialog_steps as steps
 from bot.core.turn.conversation import ChatConversation
@@ -103,7 +104,9 @@ class Asking:
         if command.aside and self._replies.suspended.dialog is not None and (error or unclear):
             await self._replies.refuse_input(command, dialog, unclear.as_refusal() if unclear else error)
             return
-        invalid = (dialog.shown.refusals if dialog.asking == arg.name else 0) + 1 if error else 0
+        dialog = self._replies.forms.with_rejected(dialog)
+        gap = await gap_in(self._conversation, command, dialog, arg)
+        invalid = (dialog.shown.refusals if dialog.asking == arg.name else 0) + 1 if error and not gap else 0
         has_feedback = command.grades and steps.has_text(command, dialog)
         if invalid >= steps.INVALID_ANSWERS_MAX and not (dialog.files or dialog.origin or has_feedback):
             cancelled = _(
@@ -118,30 +121,45 @@ class Asking:
         choices = choice_values(buttons) if isinstance(arg, DecidingArg) else []
         dialog = replace(dialog, on_yes=choices[0] if len(choices) == 1 else "")
         prompt = await self._questions.prompt(command, dialog, arg, given)
-        how = [arg.hint] if arg.hint and arg is steps.field_to_change(command, dialog) else []
-        question = lines(*row_line(dialog, arg) or _item_line(self._unasked, prompt), prompt, *how, *others)
-        question = lines(question, *_suggestion(dialog, arg))
-        if error:
-            question = lines(error, question) if repeats_question else plain(str(error))
-        if command.subject and command.grades and dialog.unused and not error:
-            with suppress(BadValue, LmsError):
-                if name := await command.subject.name(self._conversation, dialog.words):
-                    question = lines(_("For {subject}", subject=name), question)
-        if command.collects and not isinstance(arg, FilesArg):
-            question = lines(question, *_collected(command, dialog))
+        question = self._question(command, dialog, arg, prompt, others)
+        if gap:
+            question, refused = lines(*so_far(command, dialog), gap.question, *others), False
+        elif error:
+            question = lines(error, *so_far(command, dialog), *([question] if repeats_question else []))
+        question = await self._with_subject(command, dialog, arg, question, error)
         await self._replies.suspended.drop()
         reply = Reply(question, buttons, awaits=_awaited(arg), refused=refused and bool(error))
         if choices and isinstance(arg, DecidingArg):
             dialog, reply = await self._with_card(command, dialog, reply, arg, choices[0], error)
         # Before the card, these words matter where the user can still send them, or repeat them: "lost 3".
         has_number = any(map(str.isdigit, "".join(dialog.unused)))
-        shows_unused = arg.takes_content or command.grades or has_number or dialog.asks_on_card
+        shows_unused = (
+            arg.takes_content or command.grades or has_number or dialog.asks_on_card or dialog.rejected
+        )
         reply = with_unused(reply, dialog) if shows_unused else reply
         if isinstance(arg, FilesArg):
             reply = await self._drafts.with_controls(command, dialog, reply)
         await self._replies.show_and_open(
             dialog, await self._replies.forms.for_question(command, dialog, reply, prompt, error)
         )
+
+    def _question(
+        self, command: Command, dialog: Dialog, arg: Arg, prompt: AnyText, others: list[str]
+    ) -> Text:
+        how = [arg.hint] if arg.hint and arg is steps.field_to_change(command, dialog) else []
+        subject = row_line(dialog, arg) or _item_line(self._unasked, prompt)
+        return lines(*subject, prompt, *how, *others, *_suggestion(dialog, arg))
+
+    async def _with_subject(
+        self, command: Command, dialog: Dialog, arg: Arg, question: Text, error: AnyText
+    ) -> Text:
+        if command.subject and command.grades and dialog.unused and not error:
+            with suppress(BadValue, LmsError):
+                if name := await command.subject.name(self._conversation, dialog.words):
+                    question = lines(_("For {subject}", subject=name), question)
+        if command.collects and not isinstance(arg, FilesArg):
+            question = lines(question, *_collected(command, dialog))
+        return question
 
     async def _with_card(
         self,

@@ -12,7 +12,7 @@ from bot.core.declarations.args import Arg
 from bot.core.declarations.confirmation import PREPARED
 from bot.core.declarations.naming import UnclearName
 from bot.core.declarations.roles import STAFF
-from bot.core.dialogs import unknown_options
+from bot.core.dialogs import form_rows, unknown_options
 from bot.core.dialogs.access import signs_in, wrong_role
 from bot.core.dialogs.asking import Asking, got_text
 from bot.core.dialogs.batches import ROWS_MAX, Batches
@@ -20,6 +20,7 @@ from bot.core.dialogs.cards import Cards, Drawn, Refusal
 from bot.core.dialogs.dialog_replies import DialogReplies
 from bot.core.dialogs.failures import Failures, log_reference
 from bot.core.dialogs.questions import Questions, keep_part
+from bot.core.dialogs.unfinished_rows import gap_in
 from bot.core.dialogs.unused_words import not_acted_on
 from bot.core.dialogs.value_checks import ValueChecks
 from bot.core.drafts import draft_questions
@@ -229,7 +230,9 @@ class DialogRunner(DialogReplies):
             if self._conversation.incoming.unformatted and not signs_in(command):
                 await self.send(_FORMATTED_PASSWORD)
         try:
-            meant, word = await self._questions.resolve(command, dialog, arg, word)
+            gap = await gap_in(self._conversation, command, dialog, arg)
+            word = gap.filled_with(word) if gap else word
+            meant, word = await self._questions.resolve(command, dialog, arg, form_rows.as_typed(arg, word))
             part = await self._questions.part(command, dialog, meant)
             value, text = (word, "") if part is None else keep_part(part, meant, word)
             if part is not None:

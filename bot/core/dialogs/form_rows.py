@@ -6,6 +6,7 @@ from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
+from typing import Any
 
 from bot.core.bad_values import BadValue
 from bot.core.declarations.args import Arg, Choice
@@ -52,17 +53,38 @@ class Grid:
     is_ordered: bool
 
 
-def sent_word(value: object) -> str | None:
+def sent_word(value: Any) -> str | None:
     """The word for a value that a page has sent: a text, or rows. None if it is neither."""
     if _are_rows(value):
-        return json.dumps(value, ensure_ascii=False, separators=(",", ":"))
+        return as_sent(value)
     return value if isinstance(value, str) else None
+
+
+def as_sent(cells: Sequence[Cells]) -> str:
+    return json.dumps(cells, ensure_ascii=False, separators=(",", ":"))
 
 
 def as_typed(arg: Arg, word: str) -> str:
     """Converts the word if it has sent rows. Raises BadValue."""
     rows = arg.declared_input.rows
-    if rows is None or (sent := _sent_rows(rows, word)) is None:
+    return word if rows is None else _typed(rows, word)
+
+
+def word_for(rows: Rows, cells: Sequence[Cells]) -> str:
+    """The typed value, or the rows as a page sends them if they fail a check. They then open the form."""
+    word = as_sent(cells) if cells else ""
+    with suppress(BadValue):
+        return _typed(rows, word)
+    return word
+
+
+def cells_in(rows: Rows, word: str) -> Sequence[Cells]:
+    """The rows of a typed or a sent value. Raises BadValue."""
+    return _sent_rows(rows, word) or (rows.read(word) if word else [])
+
+
+def _typed(rows: Rows, word: str) -> str:
+    if (sent := _sent_rows(rows, word)) is None:
         return word
     if errors := [error for row in _errors(rows, sent) for error in row if error]:
         raise BadValue("\n".join(dict.fromkeys(errors)))
@@ -77,8 +99,7 @@ def grid(rows: Rows, word: str, stored: str, rejected: Mapping[int, str]) -> Gri
     if not (sent or rows.is_for(word)):
         return None
     try:
-        shown = sent or (rows.read(word) if word else [])
-        present = rows.read(stored) if stored else []
+        shown, present = cells_in(rows, word), cells_in(rows, stored)
     except BadValue:
         return None
     errors = _errors(rows, sent) if sent else [[""] * len(rows.columns)] * len(shown)

@@ -189,13 +189,20 @@ class Forms:
         """The chat does not show what a form has sent, so the dialog keeps the invalid words of that."""
         if not has_form(reply):
             return dialog
+        return self.with_rejected(dialog, every=bool(self._conversation.incoming.form)).with_shown(
+            form=_tag(dialog)
+        )
+
+    def with_rejected(self, dialog: Dialog, *, every: bool = False) -> Dialog:
+        """Keeps the invalid rows that a sentence has given, so that the next one can complete them."""
+        args = self._conversation.registry.commands[dialog.command].args
+        kept = {*dialog.rejected, *(arg.name for arg in args if dialog.intent and arg.declared_input.rows)}
         rejected = {
             name: [each.word, each.why]
             for name, each in self._rejections(dialog).items()
-            if each.word and name not in dialog.words
-            if self._conversation.incoming.form or name in dialog.rejected
+            if each.word and name not in dialog.words and (every or name in kept)
         }
-        return replace(dialog, rejected=rejected).with_shown(form=_tag(dialog))
+        return replace(dialog, rejected=rejected)
 
     def next_rejected(self, command: Command, dialog: Dialog) -> tuple[Arg | None, str]:
         """A field whose word is still invalid, with the reason. The command must not go on without it."""

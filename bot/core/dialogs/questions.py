@@ -9,6 +9,7 @@ from bot.core.command import Command
 from bot.core.declarations.arg_kinds import DecidingArg, FilesArg, SecretArg
 from bot.core.declarations.args import Arg, Choice, CountedChoices, PartQuestion
 from bot.core.declarations.naming import UnclearName
+from bot.core.dialogs.unfinished_rows import gap_in
 from bot.core.i18n import AnyText, _
 from bot.core.messages import Button
 from bot.core.parsing.parser import split_answer
@@ -91,6 +92,8 @@ class Questions:
         """Returns None if there are too many to read."""
         if unclear := steps.name_question(dialog, arg):
             return [Choice(*each) for each in unclear.labels.items()]
+        if gap := await gap_in(self._conversation, command, dialog, arg):
+            return gap.choices
         if arg.choices is None:
             return ()
         given = steps.values(command, dialog, self._secrets)

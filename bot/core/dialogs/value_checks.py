@@ -11,6 +11,7 @@ from bot.core.declarations.args import Arg
 from bot.core.declarations.naming import UnclearName
 from bot.core.dialogs.forms import Forms
 from bot.core.dialogs.questions import Questions, keep_part
+from bot.core.dialogs.unfinished_rows import gap_in
 from bot.core.errors import LmsError
 from bot.core.i18n import AnyText
 from bot.core.references import plain_titles
@@ -30,6 +31,9 @@ class ValueChecks:
     async def accepts(self, dialog: Dialog, arg: Arg, line: str) -> bool:
         """Whether the line can be the answer to the question for `arg`. True if that is unknown."""
         command = self._registry.commands[dialog.command]
+        gap = await gap_in(self._conversation, command, dialog, arg)
+        if gap and gap.filled_with(line) != line:
+            return True
         try:
             meant, word = await self._questions.resolve(command, dialog, arg, line)
             part = await self._questions.part(command, dialog, arg)

@@ -25,6 +25,7 @@ from bot.core.declarations.collecting import SENT_AT
 from bot.core.declarations.confirmation import AMENDMENTS, PREPARED
 from bot.core.declarations.inputs import Kind
 from bot.core.declarations.understanding import PERIOD, Reading
+from bot.core.dialogs import form_rows
 from bot.core.i18n import ngettext
 from bot.core.messages import FileRef, Incoming
 
@@ -247,15 +248,25 @@ def with_notes(dialog: Dialog, reading: Reading) -> Dialog:
 
 
 def with_reading(command: Command, dialog: Dialog, reading: Reading, message: str) -> Dialog:
-    """Sets the valid values of the reading. The others count as unused."""
+    """Sets the valid values of the reading. Invalid rows wait for their question, and the rest is unused."""
     dialog = with_notes(with_unused(dialog, reading.unused), reading)
     for arg in command.args:
-        if arg.name in reading.words:
+        if (word := reading.words.get(arg.name)) is not None:
             try:
-                dialog = fill(dialog, arg, reading.words[arg.name], {}, message)
-            except BadValue:
-                dialog = with_unused(dialog, filter(None, [reading.words[arg.name]]))
+                dialog = fill(dialog, arg, form_rows.as_typed(arg, word), {}, message)
+            except BadValue as bad:
+                if word and arg.declared_input.rows:
+                    rejected = {**dialog.rejected, arg.name: [word, str(bad)]}
+                    dialog = replace(without(dialog, arg), rejected=rejected)
+                else:
+                    dialog = with_unused(dialog, filter(None, [word]))
     return dialog
+
+
+def unfinished(command: Command, dialog: Dialog) -> dict[str, str]:
+    """The words of the rows that have failed a check, by argument."""
+    waiting = (arg for arg in command.args if arg.name in dialog.rejected.keys() - dialog.words.keys())
+    return {arg.name: dialog.rejected[arg.name][0] for arg in waiting if arg.declared_input.rows}
 
 
 def without_formatting(arg: Arg, word: str, incoming: Incoming) -> str:

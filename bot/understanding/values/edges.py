@@ -19,7 +19,6 @@ from bot.understanding.values.loose_dates import LooseDate, read_stretch
 from bot.understanding.values.number_words import read_number, read_period
 from bot.understanding.values.probes import CHARACTERS_MAX, NAMES, SCORES, Probe, is_in_title
 from bot.understanding.values.quotations import with_whole_quotations
-from bot.understanding.values.row_lists import with_whole_rows
 from bot.understanding.values.slot import Source
 from bot.understanding.values.text_edges import with_whole_texts
 from bot.understanding.wording import frequent_words
@@ -40,7 +39,7 @@ _QUOTES = '"“”„'
 
 def with_fitted_edges(source: Source, command: Command, spans: Sequence[Span]) -> list[Span]:
     probe = Probe(source, command)
-    spans = with_whole_rows(probe, _with_one_scale(probe, with_whole_quotations(probe, spans)))
+    spans = _with_one_scale(probe, with_whole_quotations(probe, spans))
     trimmed = (_trimmed(probe, span) for span in spans)
     found = [span for span in trimmed if span.start < span.end]
     if len(found) > SPANS_MAX:

@@ -1,13 +1,12 @@
-"""Checks a late rule against the words around its numbers.
+"""Checks the tags of a late rule against the words around its numbers.
 
-The tagger takes any percentage for a deduction, and any period beside it for the start of a step. But
+The tagger can take any percentage for a deduction, and any period beside it for the start of a step. But
 "80% credit" is what remains, and "max 5 days" is when late work ends.
 """
 
 import re
 from collections.abc import Sequence
 from dataclasses import replace
-from enum import Enum, auto
 
 from bot.core.command import Command
 from bot.understanding.tags import OLD, ORDER, UNUSED, Span
@@ -15,6 +14,7 @@ from bot.understanding.values.number_words import read_period
 from bot.understanding.values.slot import Source
 
 LATE, PERCENT, RATE, STEP, CUTOFF = "late", "late.percent", "late.per", "late.after", "cutoff.after"
+WITHIN, UNTIL, GRACE, CAP = "late.within", "late.until", "late.grace", "late.cap"
 _AT_MOST = (
     r"\b(?:max(?:imum|imal)?\.?(?: of)?|at most|up to|within|capped at|not? (?:more|later) than"
     r"|bis(?: zu)?|höchstens|innerhalb(?: von)?)"
@@ -46,46 +46,50 @@ _WHOLE_RULE = re.compile(r"\b(?:loses?|costs?) @|@ (?:off|(?:penalty )?(?:if|whe
 _CLAUSE_END = re.compile(r"[,;:\n]|(?<!max)\.(?!\d)|\b(?:and|but|then|und|aber|dann)\b", re.IGNORECASE)
 
 
-class _Period(Enum):
-    START = auto()
-    """Of a step."""
-    END = auto()
-    """Of the time for late work."""
-    GRACE = auto()
-    BARE = auto()
-
-
 def with_late_rule(source: Source, command: Command, spans: list[Span]) -> list[Span]:
-    """Turns credit into a deduction, and a limit into the cut-off. The course's default has no cut-off."""
+    """Turns credit into a deduction. The end of late work is the cut-off, if the command has one."""
     if not command.arg(LATE):
         return spans
-    # The cap in "10% a day, up to 30%" is about the deduction, and is no minimum score.
-    caps = [span for span in spans if span.tag == "min" and _LIMIT.search(_clause(source, span, spans))]
-    spans = _with_credit(source, [replace(span, tag=PERCENT) if span in caps else span for span in spans])
-    ends = [
-        span for span in spans if _is_end(source, span, spans) and not _is_due(source, command, span, spans)
-    ]
-    if not command.arg("cutoff"):
-        return [replace(span, tag=UNUSED) if span in ends else span for span in spans]
-    spans = [replace(_bare(source, span), tag=CUTOFF) if span in ends else span for span in spans]
-    return _with_rule_words(source, spans) if any(span.tag == CUTOFF for span in spans) else spans
+    spans = _with_credit(source, spans)
+    spans = [_as_said(source, command, span, spans) for span in spans]
+    ends = [span for span in spans if span.tag == UNTIL]
+    if command.arg("cutoff"):
+        spans = [replace(span, tag=CUTOFF) if span in ends else span for span in spans]
+    return _with_rule_words(source, spans) if any(span.tag in {CUTOFF, UNTIL} for span in spans) else spans
 
 
-def is_certain(source: Source, spans: Sequence[Span]) -> bool:
-    """Whether the words say when each percentage is deducted. A penalty has no cap and no grace period."""
-    percents = [span for span in spans if span.slot == PERCENT]
-    limited = (span for span in spans if span.tag == PERCENT and _LIMIT.search(_clause(source, span, spans)))
-    # "Up to 15% per day" is a rate, and no cap.
-    if any(len(percents) > 1 or not _has_rate(source, span, spans) for span in limited):
-        return False
-    kinds = {span: _kind(source, span, spans) for span in spans if _is_period(source, span)}
-    if percents and _Period.GRACE in kinds.values():
-        return False
-    # "At once 10%, 2 days 40%" has starts, but "1 day 10%, 2 days 40%" may have limits.
-    may_be_bare = not percents or (len(percents) > 1 and any(span.fixed == "once" for span in spans))
-    starts = {_Period.START, _Period.BARE} if may_be_bare else {_Period.START}
-    steps = [span for span in kinds if span.tag == STEP]
-    return all(kinds[span] in starts for span in steps) and len(percents) <= len(steps) + 1
+def _as_said(source: Source, command: Command, span: Span, spans: Sequence[Span]) -> Span:
+    clause = _clause(source, span, spans)
+    percents = [each for each in spans if each.slot in {PERCENT, "late.credit"}]
+    if span.tag in {PERCENT, "min"} and _LIMIT.search(clause) and not _has_rate(source, span, spans):
+        is_cap = any(each.start < span.start for each in percents)  # "10% a day, up to 30%"
+        return replace(span, tag=CAP) if is_cap else span
+    if not _is_period(source, span):
+        return span
+    tag = _period_tag(source, span, clause, percents)
+    if span.arg != LATE:
+        is_about_due = re.search(r"\b(?:due|by)\b", clause) or _is_due(source, command, span, spans)
+        if is_about_due or not (percents or LATE in source.words) or tag not in {UNTIL, WITHIN, GRACE}:
+            return span
+    return replace(_bare(source, span), tag=tag)
+
+
+def _period_tag(source: Source, span: Span, clause: str, percents: Sequence[Span]) -> str:
+    if _GRACE.search(clause):
+        return GRACE
+    if _LIMIT.search(clause):
+        # A limit before a further percentage only ends a step.
+        return WITHIN if any(span.start < each.start for each in percents) else UNTIL
+    if _START.search(clause):
+        # In "20% after 2 days with no exceptions", the period belongs to the percentage.
+        is_step = any(_precedes(source, each, span) for each in percents)
+        words = clause.partition("@")[0] if is_step else clause
+        return UNTIL if _REFUSED.search(words) else span.tag if span.tag == UNTIL else STEP
+    return WITHIN if "first @" in clause else span.tag
+
+
+def is_limit(source: Source, span: Span, spans: Sequence[Span]) -> bool:
+    return bool(_LIMIT.search(_clause(source, span, spans)))
 
 
 def is_whole_rule(source: Source, spans: Sequence[Span]) -> bool:
@@ -134,18 +138,9 @@ def _bare(source: Source, span: Span) -> Span:
 
 def _is_period(source: Source, span: Span) -> bool:
     may_be = span.tag in {CUTOFF, UNUSED, "cutoff", "due"}
-    return span.tag == STEP or (may_be and read_period(source.typed(_bare(source, span))) is not None)
-
-
-def _is_end(source: Source, span: Span, spans: Sequence[Span]) -> bool:
-    """A limit before a percentage can be a grace period, or the end of a step."""
-    if not _is_period(source, span) or _kind(source, span, spans) is not _Period.END:
-        return False
-    percents = [each for each in spans if each.slot == PERCENT]
-    is_about_due = re.search(r"\b(?:due|by)\b", _clause(source, span, spans))
-    if span.tag != STEP and (is_about_due or not (percents or LATE in source.words)):
-        return False
-    return all(each.start < span.start for each in percents)
+    return span.tag in {STEP, WITHIN, UNTIL} or (
+        may_be and read_period(source.typed(_bare(source, span))) is not None
+    )
 
 
 def _is_due(source: Source, command: Command, span: Span, spans: Sequence[Span]) -> bool:
@@ -153,20 +148,6 @@ def _is_due(source: Source, command: Command, span: Span, spans: Sequence[Span])
     is_new = not command.arg("assignment") and "due" not in source.words
     is_only_date = [each for each in spans if each.arg == "due"] == [span]
     return is_new and is_only_date and bool(_HANDING_IN.search(_clause(source, span, spans)))
-
-
-def _kind(source: Source, span: Span, spans: Sequence[Span]) -> _Period:
-    clause = _clause(source, span, spans)
-    if _GRACE.search(clause):
-        return _Period.GRACE
-    if _LIMIT.search(clause):
-        return _Period.END
-    if _START.search(clause):
-        # In "20% after 2 days with no exceptions", the period belongs to the percentage.
-        is_step = any(_precedes(source, each, span) for each in spans if each.slot == PERCENT)
-        words = clause.partition("@")[0] if is_step else clause
-        return _Period.END if _REFUSED.search(words) else _Period.START
-    return _Period.BARE
 
 
 def _has_rate(source: Source, percent: Span, spans: Sequence[Span]) -> bool:

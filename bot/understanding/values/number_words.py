@@ -146,6 +146,12 @@ def read_percent(words: str) -> Decimal | None:
     return read_number(text[:-1]) if text.endswith("%") else None
 
 
+def plain_number(words: str) -> str:
+    """Returns "25" for "25 per cent", "a quarter" and "25 points". Other words stay as they are."""
+    number = read_percent(words) or read_number(in_figures(words).removesuffix("%"))
+    return words if number is None else written(number)
+
+
 def says_more(words: str) -> bool:
     """Whether an amount adds to another: "two more days", "another week"."""
     return re.search(rf"\b(?:{_MORE}|another|longer|laenger)\b", in_figures(words)) is not None

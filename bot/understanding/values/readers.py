@@ -6,7 +6,17 @@ from bot.core.declarations.args import Arg
 from bot.core.declarations.inputs import Kind
 from bot.core.declarations.meanings import Meaning, Reader, Sort
 from bot.understanding.tags import Span
-from bot.understanding.values import conditions, dates, items, numbers, people, tables, texts, weeks
+from bot.understanding.values import (
+    conditions,
+    dates,
+    items,
+    numbers,
+    penalties,
+    people,
+    tables,
+    texts,
+    weeks,
+)
 from bot.understanding.values.catalog import LETTERS
 
 SAME, REMOVE = "same", "remove"
@@ -48,10 +58,8 @@ READERS: Mapping[Sort, Reader] = {
     Sort.TIME: Reader(dates.read_time_of_day),
     Sort.HOURS: Reader(dates.read_hours, "from until"),
     Sort.ZONE: Reader(dates.read_zone),
-    Sort.PENALTY: Reader(tables.read_penalty, "percent per after"),
+    Sort.PENALTY: Reader(penalties.read_penalty, "percent credit per after within until cap grace"),
     Sort.NAMED_NUMBERS: Reader(tables.read_named_numbers, "name number", subtracts=True),
-    Sort.GROUPS: Reader(tables.read_groups, "name number assignment drop extra", subtracts=True),
-    Sort.RULES: Reader(tables.read_rules, "kind name number source otherwise remove below max share exam"),
     Sort.COLUMNS: Reader(tables.read_columns, "student username name section assignment"),
 }
 TARGETS = (Sort.ITEM, Sort.WEEK, Sort.PEOPLE, Sort.SECTION)

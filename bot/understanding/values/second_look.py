@@ -39,7 +39,7 @@ def reconsidered(source: Source, command: Command, spans: list[Span]) -> list[Sp
     spans = _with_whole_lists(source, spans)
     spans = _with_task(probe, _without_existing_titles(probe, _with_removals(probe, spans)))
     spans = _with_reworded(probe, spans)
-    spans = with_overlooked(probe, _with_named_row(probe, spans))
+    spans = with_overlooked(probe, spans)
     return [_as_switch(probe, _as_series(probe, span)) for span in spans]
 
 
@@ -111,17 +111,6 @@ def _with_reworded(probe: Probe, spans: list[Span]) -> list[Span]:
     if probe.command.arg("comment") and [span.tag for span in spans] == ["text", "text"]:
         return [replace(spans[0], tag="comment"), spans[1]]
     return spans
-
-
-def _with_named_row(probe: Probe, spans: list[Span]) -> list[Span]:
-    """A name alone is no rule. In "drop the lowest quiz", it is that of the group, which has none."""
-    args = {meaning_of(arg).sort: arg.name for arg in probe.command.args if arg.is_word}
-    groups, rules = (
-        [span for span in spans if span.arg == args.get(sort)] for sort in (Sort.GROUPS, Sort.RULES)
-    )
-    if not groups or [span.part for span in rules] != ["name"] or any(span.part == "name" for span in groups):
-        return spans
-    return [replace(span, tag=f"{groups[0].arg}.name") if span in rules else span for span in spans]
 
 
 def _with_whole_lists(source: Source, spans: list[Span]) -> list[Span]:

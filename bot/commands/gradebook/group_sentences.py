@@ -1,0 +1,171 @@
+"""Reads the groups of the course total from a sentence, or from the table of a syllabus."""
+
+import re
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
+from decimal import Decimal
+from itertools import groupby
+
+from bot.arguments.grade_groups import group_rows
+from bot.arguments.titles import items_called
+from bot.core.declarations.meanings import Meaning, Reader, Sort
+from bot.core.dialogs import form_rows
+from documents.language.name_search import Fit
+lazy from bot.understanding.tags import EXCEPT, Span
+lazy from bot.understanding.values.items import assignments_in, titled
+lazy from bot.understanding.values.number_words import plain_number, read_number, read_percent, written
+lazy from bot.understanding.values.probes import Probe
+lazy from bot.understanding.values.row_lists import with_whole_rows
+lazy from bot.understanding.values.slot import Slot, Source, records
+lazy from bot.understanding.values.tables import row_named
+
+Group = dict[str, str]
+"""The cells of a row, by the parts of the tags."""
+_COLUMNS = ("name", "number", "assignment", "drop", "extra")
+_PARTS = (*_COLUMNS, "count", "each", "best", "points")
+_REST = "rest"
+_AND = re.compile(r" (?:and|und|&|\+) (?:(?:the|der|die|das) )?", re.IGNORECASE)
+_CLAUSE_END = re.compile(r"[,;.\n]|\b(?:and|und|plus)\b")
+
+
+async def with_listed_groups(probe: Probe, spans: list[Span]) -> list[Span]:
+    """A name alone is no rule. In "drop the lowest quiz", it is that of the group, which has none."""
+    groups, rules = ([span.part for span in spans if span.arg == arg] for arg in ("groups", "rules"))
+    if groups and rules == ["name"] and "name" not in groups:
+        spans = [replace(span, tag="groups.name") if span.arg == "rules" else span for span in spans]
+    return with_whole_rows(probe.source, spans)
+
+
+def groups_in(source: Source, word: str) -> dict[str, Group]:
+    rows = form_rows.cells_in(group_rows(source.course.assignments), word)
+    return {cells[0]: dict(zip(_COLUMNS, cells, strict=True)) for cells in rows}
+
+
+def groups_word(source: Source, groups: Mapping[str, Group]) -> str:
+    cells = [[group[part] for part in _COLUMNS] for group in groups.values()]
+    return form_rows.word_for(group_rows(source.course.assignments), cells)
+
+
+def add_groups(source: Source, groups: dict[str, Group], names: Iterable[str]) -> None:
+    """A new group gets the free assignments that its name fits. "Labs" comes before "assignments"."""
+    fitting = {name: _work_called(source, name) for name in names if name not in groups}
+    groups |= {name: dict.fromkeys(_COLUMNS, "") | {"name": name} for name in fitting}
+    for name in sorted(fitting, key=lambda name: len(fitting[name])):
+        placed = " ".join(group["assignment"] for group in groups.values()).split()
+        groups[name]["assignment"] = " ".join(each for each in fitting[name] if each not in placed)
+
+
+async def read_groups(slot: Slot) -> list[str]:
+    """What is not named stays, unless the named weights are the whole 100."""
+    source = slot.job.source
+    groups = groups_in(source, await slot.current())
+    for span in slot.job.tagged(EXCEPT):
+        ids = titled(source, slot.typed(span))
+        if groups.pop(row_named(slot.typed(span), groups), None):
+            slot.job.taken.add(span)
+        elif len(ids) == 1:
+            _move(groups, ids, "")
+            slot.job.taken.add(span)
+    said: dict[str, Group] = {}
+    moved: dict[str, list[str]] = {}
+    for record in _records(source.text, slot.take(*_PARTS)):
+        fits = [await assignments_in(slot, span) for span in record.pop("assignment", ())]
+        words = {part: slot.word(span) for part, (span,) in record.items()}
+        name, cells = _name(words.get("name", ""), groups), _cells(words)
+        if any(len(ids) != 1 for ids in fits) or not (name or "number" in cells):
+            slot.give_up([span for (span,) in record.values()] if name or not fits else None)
+            continue
+        if "best" in words and "drop" not in cells:
+            slot.give_up(record["best"])
+        name = name if name in groups else row_named(name, said) if "number" not in cells else name
+        said[name] = said.get(name, {}) | cells
+        moved[name] = [*moved.get(name, ()), *(each for (each,) in fits)]
+    _scale_points(said)
+    if _is_whole_total(said):
+        groups = {
+            name: each
+            for name, each in groups.items()
+            if name in said or each["extra"] or each["number"] == "0"
+        }
+    add_groups(source, groups, said)
+    for name, cells in said.items():
+        groups[name] |= cells
+        _move(groups, moved[name], name)
+    for group in groups.values():
+        if group["number"] == _REST:
+            group["number"] = written(max(Decimal(), 100 - sum(_weights(groups))))
+    return [groups_word(source, groups)] if said or slot.job.tagged(EXCEPT) else [slot.earlier]
+
+
+def _records(text: str, spans: Sequence[Span]) -> list[dict[str, list[Span]]]:
+    """A clause with a name of its own is about another group: "exams 60%, drop the lowest homework"."""
+    ends = [found.start() for found in _CLAUSE_END.finditer(text)]
+    ends = [at for at in ends if not any(span.start <= at < span.end for span in spans)]
+    runs: list[list[Span]] = [[]]
+    for _count, of_clause in groupby(spans, lambda span: sum(at < span.start for at in ends)):
+        clause = list(of_clause)
+        if all(any(span.part == "name" for span in each) for each in (clause, runs[-1])):
+            runs.append([])
+        runs[-1] += clause
+    return [record for run in runs for record in records(run, lists=("assignment",))]
+
+
+def _name(typed: str, groups: Mapping[str, Group]) -> str:
+    """A group that still lacks its weight also answers to a longer name, or to none."""
+    name = row_named(typed, groups) if typed else ""
+    waiting = (each for each, group in groups.items() if not group["number"])
+    meant = (each for each in waiting if not typed or row_named(each, [typed]) == typed)
+    return name if name and name in groups else next(meant, name)
+
+
+def _cells(words: Mapping[str, str]) -> Group:
+    """Reads also "3 exams at 15% each", and "the best 8 of 10"."""
+    cells = {
+        part: plain_number(words[part]) for part in ("number", "drop", "extra", "points") if part in words
+    }
+    count, best = (read_number(words.get(part, "")) for part in ("count", "best"))
+    if count and best and best < count:
+        cells["drop"] = written(count - best)
+    if "each" in words and "number" not in cells:
+        each = read_percent(words["each"]) or read_number(words["each"])
+        counted = best or (count and count - (read_number(cells.get("drop", "")) or 0))
+        cells["number"] = written(each * counted) if each and counted else ""
+    if "points" in cells:
+        cells["number"] = ""
+    return cells
+
+
+def _scale_points(said: Mapping[str, Group]) -> None:
+    """Points become weights if every group has some."""
+    points = [read_number(cells.pop("points", "")) or Decimal() for cells in said.values()]
+    if len(points) > 1 and all(points):
+        shares = [round(100 * each / sum(points), 2) for each in points[:-1]]
+        for cells, share in zip(said.values(), [*map(written, shares), _REST], strict=True):
+            cells["number"] = share
+
+
+def _weights(groups: Mapping[str, Group]) -> list[Decimal]:
+    numbers = (each["number"] for each in groups.values() if "number" in each and not each.get("extra"))
+    return [read_number(each) or Decimal() for each in numbers]
+
+
+def _is_whole_total(said: Mapping[str, Group]) -> bool:
+    has_rest = any(cells.get("number") == _REST for cells in said.values())
+    return len(weights := _weights(said)) > 1 and (has_rest or sum(weights) == 100)
+
+
+def _move(groups: Mapping[str, Group], ids: Sequence[str], name: str) -> None:
+    for group in groups.values():
+        staying = [each for each in group["assignment"].split() if each not in ids]
+        group["assignment"] = " ".join([*staying, *(ids if name and group["name"] == name else ())])
+
+
+def _work_called(source: Source, name: str) -> list[str]:
+    """The assignments that fit the name of a group, or a part of "Homework 1 and the quiz"."""
+    parts = [name] if items_called(name, source.course.assignments, Fit.ALL_WORDS) else _AND.split(name)
+    noun = parts[0].rstrip("0123456789")  # "Lab 1 and 2"
+    found = (titled(source, noun + part if part.isdecimal() else part) for part in parts if part)
+    return list(dict.fromkeys(each for ids in found for each in ids))
+
+
+GROUPS = Meaning(Sort.GROUPS, reader=Reader(read_groups, " ".join(_PARTS), subtracts=True))
