@@ -9,7 +9,9 @@ from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import replace
 
 from bot.core.command import Command
-from bot.core.declarations.understanding import Reading, Sense
+from bot.core.declarations.understanding import CREATED_BY, Reading, Sense
+from bot.core.i18n import _
+from bot.core.phrases import capitalize
 from bot.understanding.chains import ASSIGNMENT, created_by, creates_assignment, needs_assignment
 from bot.understanding.guess import Guess
 from bot.understanding.intents import intents
@@ -44,6 +46,17 @@ async def with_hidden_request(
             words = {**hidden.words, ASSIGNMENT: assignment}
             return replace(first, rest=replace(hidden, words=words, part=clause["words"], rest=first.rest))
     return reading
+
+
+def after_new_assignment(reading: Reading, line: str) -> Reading:
+    """In a course without assignments, a policy for one waits until the user has created it."""
+    if not (_saves(reading) and (name := intents()[reading.intent].first)):
+        return reading
+    intent, title = intents()[name], capitalize(reading.words.get(ASSIGNMENT, ""))
+    command = intent.templates[0].command
+    rest = replace(reading, words={**reading.words, ASSIGNMENT: CREATED_BY + command}, part=line, others=())
+    words = {"title": title} if title else {}
+    return Reading(Sense.COMMAND, reading.probability, name, _(intent.label), command, words, rest=rest)
 
 
 def may_create_assignment(whole: Guess, commands: Mapping[str, Command]) -> bool:

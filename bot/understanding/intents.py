@@ -18,7 +18,7 @@ CORRECTION = "correction"
 
 _HEADING = re.compile(r"^\[([a-z_.]+)\]\n(?=[a-z]+: )", re.MULTILINE)
 _ROLES = {"students": Role.STUDENT, "instructors": Role.INSTRUCTOR, "administrators": Role.ADMINISTRATOR}
-_KEYS = frozenset({"for", "command", "otherwise", "fills", "asks", "label", "saves", "reply"})
+_KEYS = frozenset({"for", "command", "otherwise", "fills", "asks", "first", "label", "saves", "reply"})
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,6 +54,8 @@ class Intent:
     """The slots of the examples' placeholders, by placeholder."""
     asks: tuple[tuple[str, ...], ...] = ()
     """Optional arguments of which it needs one from each group. The bot asks for a group's first."""
+    first: str = ""
+    """The intent that creates its assignment, if the course has none yet."""
 
 
 def value_names(word: str) -> list[str]:
@@ -103,6 +105,7 @@ def _intent(name: str, body: str) -> Intent:
             for placeholder in value_names(word)
         },
         asks=tuple(tuple(group.split("|")) for group in fields.get("asks", "").split()),
+        first=fields.get("first", ""),
     )
 
 

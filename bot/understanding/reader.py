@@ -24,7 +24,7 @@ from bot.understanding.chains import chained
 from bot.understanding.corrections import command_before, correction_of, takes_back
 from bot.understanding.course import read_course
 from bot.understanding.guess import CANCEL, FLOOR, FOR_INSTRUCTORS, REGRADE, SECRET, STAFF_FLOOR, Guess
-from bot.understanding.hidden_requests import may_create_assignment, with_hidden_request
+from bot.understanding.hidden_requests import after_new_assignment, may_create_assignment, with_hidden_request
 from bot.understanding.intents import CORRECTION, NONE, QUESTION, family, intents
 from bot.understanding.message import OFFERED_MIN, Message
 from bot.understanding.moved_material import CHANGE_WEEK, UPLOAD, moved_material
@@ -200,6 +200,8 @@ class Reader:
         """The words that a reading leaves unused may be a password, a group, or a further request."""
         if reading and leaves_password(message, whole, reading):
             return Reading(Sense.SECRET, 1.0)
+        if reading and not (message.course.assignments or message.chat.incoming.files):
+            reading = after_new_assignment(reading, message.text)
         if CHANGE_ASSIGNMENT in allowed and message.course.groups:
             reading = await with_named_group(message, reading, partial(self._read_part, message, allowed))
         if reading is None or not may_create_assignment(whole, message.chat.registry.commands):

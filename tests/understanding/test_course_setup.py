@@ -104,18 +104,18 @@ async def test_an_instructor_is_told_who_can_import_a_roster(course: Course) -> 
 
 
 @pytest.mark.long
-async def test_a_rule_without_its_resit_offers_the_work_that_is_in_no_group(course: Course) -> None:
+async def test_a_rule_without_its_resit_offers_the_assignments(course: Course) -> None:
     staff = await _with_total(course)
-    assert "Which assignment is the resit?" in await staff.say("add a resit for homework 1, capped at 60%")
+    assert "Still missing: With the" in await staff.say("add a resit for homework 1, capped at 60%")
     await staff.press("Essay: consistency in practice")
     assert staff.state.dialog.words["rules"] == "replace lower-or-excused A1: A6 max 60%"
 
 
 @pytest.mark.long
-async def test_each_offered_minimum_is_its_own_request(course: Course) -> None:
+async def test_work_that_must_be_passed_needs_no_share(course: Course) -> None:
     staff = await _with_total(course)
     await staff.say("students must pass homework 3 to pass the course")
-    assert "At least 40% is needed" in await staff.press("40%")
+    assert staff.state.dialog.words["rules"] == "passed A3: all"
 
 
 @pytest.mark.long
@@ -239,4 +239,4 @@ async def test_weights_that_add_up_to_100_replace_the_other_groups(course: Cours
 async def test_a_new_group_without_a_weight_is_named(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     reply = await staff.say("weights: homework, quizzes 40%, essay 60%")
-    assert "which name and weight belong together at “homework”" in reply
+    assert "Still missing: homework · Weight (%)" in reply

@@ -1,4 +1,4 @@
-"""A late rule in the words of a syllabus gets the right card, or a question."""
+"""A late rule in the words of a syllabus gets the right card."""
 
 import pytest
 
@@ -89,9 +89,9 @@ async def test_the_cutoff_of_new_work_counts_from_its_due_date(staff: Person) ->
     assert _rule(staff) == {"late": "25% at once", "due": "2026-11-20 23:59", "cutoff": "2026-11-25 23:59"}
 
 
-async def test_the_default_of_the_course_takes_no_cutoff(staff: Person) -> None:
-    assert "5 days”" in await staff.say("25% off if late, max 5 days late")
-    assert _rule(staff) == {"late": "25% at once"}
+async def test_the_default_of_the_course_ends_with_a_step(staff: Person) -> None:
+    await staff.say("25% off if late, max 5 days late")
+    assert _rule(staff) == {"late": "25% at once, 100% after 5 days"}
 
 
 async def test_a_limit_corrects_the_card_and_a_whole_rule_replaces_a_rate(staff: Person) -> None:
@@ -106,16 +106,22 @@ async def test_a_limit_corrects_the_card_and_a_whole_rule_replaces_a_rate(staff:
 
 @pytest.mark.sweep
 @pytest.mark.parametrize(
-    "words",
+    ("words", "start", "end"),
     [
-        "A3: 10% per day up to 30%",
-        "late penalty for A3 is 10% per day, max 50%",
-        "A3 late penalty: 10% off within 24 hours, 30% within 3 days",
-        "A3 late penalty: 1 day late 10%, 2 days late 20%",
-        "A3 late penalty 20% for the first two days",
-        "A3 late: no penalty for the first 2 days, then 10% per day",
+        ("A3: 10% per day up to 30%", "10% at once, 20% after 1 day", "30% after 2 days"),
+        ("late penalty for A3 is 10% per day, max 50%", "10% at once, 20% after 1 day", "50% after 4 days"),
+        ("A3 late penalty: 10% off within 24 hours, 30% within 3 days", "10% at once", "30% after 1 day"),
+        ("A3 late penalty: 1 day late 10%, 2 days late 20%", "10% at once", "20% after 1 day"),
+        ("A3 late penalty 20% for the first two days", "20% at once", "20% at once"),
+        (
+            "A3 late: no penalty for the first 2 days, then 10% per day",
+            "10% after 2 days",
+            "100% after 11 days",
+        ),
     ],
 )
-async def test_an_uncertain_rule_gets_no_card(staff: Person, words: str) -> None:
-    assert (await staff.say(words)).startswith("I am not sure which late rule you mean")
-    assert staff.state.dialog is None
+async def test_a_cap_a_grace_period_and_limits_are_steps(
+    staff: Person, words: str, start: str, end: str
+) -> None:
+    await staff.say(words)
+    assert _rule(staff)["late"].startswith(start) and _rule(staff)["late"].endswith(end)

@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 
+from bot.arguments import is_item_id
 from bot.commands.teams.team_rows import stored_teams
 from bot.core.declarations.meanings import Meaning, Reader, Sort
 from documents.language.name_search import Fit, fit
@@ -10,7 +11,7 @@ lazy from bot.understanding.values.items import assignments_in
 lazy from bot.understanding.values.number_words import in_figures
 lazy from bot.understanding.values.people import full_names, people_in
 lazy from bot.understanding.values.probes import Probe
-lazy from bot.understanding.values.slot import Slot
+lazy from bot.understanding.values.slot import Job, Slot
 
 
 async def read_teams(slot: Slot) -> list[str]:
@@ -89,6 +90,13 @@ async def with_team_names(probe: Probe, spans: list[Span]) -> list[Span]:
         return follows and source.text[span.start].isupper() and not (source.words or is_student or is_title)
 
     return [replace(span, tag="teams.next=yes") if is_name(span) else span for span in spans]
+
+
+async def with_size_in_its_field(job: Job, row: dict[str, str]) -> None:
+    """The form that asks for the assignment has a field for the size, and none for typed teams."""
+    words, is_known = row.get("teams", ""), is_item_id(row.get("assignment", ""), "A")
+    if words.isdecimal() and words != "1" and ("size" in row or not is_known):
+        row["size"] = row.pop("teams")
 
 
 TEAMS_MEANING = Meaning(

@@ -41,7 +41,7 @@ from bot.commands.routing import menu_button
 from bot.commands.teams import router
 from bot.commands.teams.random_teams import describe_draw, draw_teams
 from bot.commands.teams.team_rows import ALL_TEAMS, changed_teams, stored_teams, teams_text
-from bot.commands.teams.team_sentences import TEAMS_MEANING, with_team_names
+from bot.commands.teams.team_sentences import TEAMS_MEANING, with_size_in_its_field, with_team_names
 from bot.content.tables import csv_files
 from bot.content.tables.columns import PERSON_COLUMNS, find_columns
 from bot.content.tables.csv_files import BadSheet, ImportedTable, Problem
@@ -393,11 +393,12 @@ async def _present(chat: Chat, values: SetTeamsArgs) -> Present | None:
             "allows none, and the title of an assignment takes its teams."
         ),
         files_max=1,
-        replaced_by=("random",),
+        replaced_by=("random", "size"),
         label=N_("Or read them from a file"),
         hint=N_("A CSV file with the columns team and username."),
     ),
     present=_present,
+    sentence_row=with_size_in_its_field,
     confirm=Confirmation(preview_teams),
     label=N_("Set teams"),
     sentence_fit=on_open_work,

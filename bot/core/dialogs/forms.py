@@ -281,8 +281,13 @@ class Forms:
         required = list(filter(_names_item, args))
         present = None
         if command.present and not all(arg.name in dialog.words for arg in required):
-            # The others depend on the item. Files that were sent must stay in the form.
-            args = [arg for arg in args if arg in required or (isinstance(arg, FilesArg) and dialog.files)]
+            # The others depend on the item. Sent files and the values of a sentence stay in the form.
+            said = dialog.words if dialog.intent else {}
+            args = [
+                arg
+                for arg in args
+                if arg in required or arg.name in said or (isinstance(arg, FilesArg) and dialog.files)
+            ]
         elif command.present:
             if (present := await self._present(command, dialog)) is None:
                 return None
