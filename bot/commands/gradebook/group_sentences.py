@@ -10,6 +10,7 @@ from bot.arguments.grade_groups import group_rows
 from bot.arguments.titles import items_called
 from bot.core.declarations.meanings import Meaning, Reader, Sort
 from bot.core.dialogs import form_rows
+from bot.core.i18n import _
 from documents.language.name_search import Fit
 lazy from bot.understanding.tags import EXCEPT, Span
 lazy from bot.understanding.values.items import assignments_in, titled
@@ -47,17 +48,24 @@ def groups_word(source: Source, groups: Mapping[str, Group]) -> str:
 
 
 def add_groups(source: Source, groups: dict[str, Group], names: Iterable[str]) -> None:
-    """A new group gets the free assignments that its name fits. "Labs" comes before "assignments"."""
+    """A new group gets the free assignments that only its name fits, or whose titles have that name. The
+    command asks about the others."""
     fitting = {name: _work_called(source, name) for name in names if name not in groups}
+    placed = " ".join(group["assignment"] for group in groups.values()).split()
     groups |= {name: dict.fromkeys(_COLUMNS, "") | {"name": name} for name in fitting}
-    for name in sorted(fitting, key=lambda name: len(fitting[name])):
-        placed = " ".join(group["assignment"] for group in groups.values()).split()
-        groups[name]["assignment"] = " ".join(each for each in fitting[name] if each not in placed)
+    for work in (each for each in source.course.assignments if each.id not in placed):
+        found = [name for name, ids in fitting.items() if work.id in ids]
+        found = [name for name in found if items_called(name, [work], Fit.ALL_WORDS)] or found
+        if len(found) == 1:
+            _move(groups, [work.id], found[0])
 
 
 async def read_groups(slot: Slot) -> list[str]:
     """What is not named stays, unless the named weights are the whole 100."""
     source = slot.job.source
+    if slot.take("summed"):
+        ids = " ".join(each.id for each in source.course.assignments)
+        return [form_rows.word_for(group_rows(), [(_("All work"), "100", ids, "", "")])]
     groups = groups_in(source, await slot.current())
     for span in slot.job.tagged(EXCEPT):
         ids = titled(source, slot.typed(span))
@@ -66,20 +74,7 @@ async def read_groups(slot: Slot) -> list[str]:
         elif len(ids) == 1:
             _move(groups, ids, "")
             slot.job.taken.add(span)
-    said: dict[str, Group] = {}
-    moved: dict[str, list[str]] = {}
-    for record in _records(source.text, slot.take(*_PARTS)):
-        fits = [await assignments_in(slot, span) for span in record.pop("assignment", ())]
-        words = {part: slot.word(span) for part, (span,) in record.items()}
-        name, cells = _name(words.get("name", ""), groups), _cells(words)
-        if any(len(ids) != 1 for ids in fits) or not (name or "number" in cells):
-            slot.give_up([span for (span,) in record.values()] if name or not fits else None)
-            continue
-        if "best" in words and "drop" not in cells:
-            slot.give_up(record["best"])
-        name = name if name in groups else row_named(name, said) if "number" not in cells else name
-        said[name] = said.get(name, {}) | cells
-        moved[name] = [*moved.get(name, ()), *(each for (each,) in fits)]
+    said, moved = await _said(slot, groups)
     _scale_points(said)
     if _is_whole_total(said):
         groups = {
@@ -90,11 +85,42 @@ async def read_groups(slot: Slot) -> list[str]:
     add_groups(source, groups, said)
     for name, cells in said.items():
         groups[name] |= cells
-        _move(groups, moved[name], name)
+        _move(groups, moved.get(name, ()), name)
     for group in groups.values():
         if group["number"] == _REST:
             group["number"] = written(max(Decimal(), 100 - sum(_weights(groups))))
     return [groups_word(source, groups)] if said or slot.job.tagged(EXCEPT) else [slot.earlier]
+
+
+async def _said(slot: Slot, groups: Mapping[str, Group]) -> tuple[dict[str, Group], dict[str, list[str]]]:
+    """Returns the new cells and the assignments to move, both by the name of the group."""
+    said: dict[str, Group] = {}
+    moved: dict[str, list[str]] = {}
+    for record in _records(slot.job.source.text, slot.take(*_PARTS)):
+        fits = {span: await assignments_in(slot, span) for span in record.pop("assignment", ())}
+        words = {part: slot.word(span) for part, (span,) in record.items()}
+        cells = _cells(words)
+        name = _name(words.get("name", ""), groups)
+        if name not in groups and cells.keys() == {"drop"}:
+            name = _group_with(slot.job.source, name, {**groups, **said})
+        if not (name or "number" in cells):
+            slot.give_up([*fits, *(span for (span,) in record.values())])
+            continue
+        if "best" in words and "drop" not in cells:
+            slot.give_up(record["best"])
+        said[name] = said.get(name, {}) | cells
+        for span, ids in fits.items():
+            is_clear = len(ids) == 1 or (ids and slot.typed(span).endswith("s"))
+            moved.setdefault(name, []).extend(ids if is_clear else slot.give_up([span]))
+    return said, moved
+
+
+def _group_with(source: Source, typed: str, groups: Mapping[str, Group]) -> str:
+    """In "drop the lowest homework", the group may be called "Assignments"."""
+    ids = {*_work_called(source, typed)}
+    having = [name for name, group in groups.items() if ids & {*group.get("assignment", "").split()}]
+    name = row_named(typed, groups)
+    return having[0] if name not in groups and len(having) == 1 else name
 
 
 def _records(text: str, spans: Sequence[Span]) -> list[dict[str, list[Span]]]:
@@ -168,4 +194,4 @@ def _work_called(source: Source, name: str) -> list[str]:
     return list(dict.fromkeys(each for ids in found for each in ids))
 
 
-GROUPS = Meaning(Sort.GROUPS, reader=Reader(read_groups, " ".join(_PARTS), subtracts=True))
+GROUPS = Meaning(Sort.GROUPS, reader=Reader(read_groups, " ".join((*_PARTS, "summed")), subtracts=True))

@@ -95,7 +95,9 @@ async def with_team_names(probe: Probe, spans: list[Span]) -> list[Span]:
 async def with_size_in_its_field(job: Job, row: dict[str, str]) -> None:
     """The form that asks for the assignment has a field for the size, and none for typed teams."""
     words, is_known = row.get("teams", ""), is_item_id(row.get("assignment", ""), "A")
-    if words.isdecimal() and words != "1" and ("size" in row or not is_known):
+    if words.isdecimal() and row.get("random", "").isdecimal():  # "random teams of 2 or 3"
+        row["random"] = max(row["random"], row.pop("teams"), key=int)
+    elif words.isdecimal() and words != "1" and ("size" in row or not is_known):
         row["size"] = row.pop("teams")
 
 

@@ -3,6 +3,7 @@
 A penalty is one rate or a list of steps. So a rate with a grace period, a cap or an end is written as steps.
 """
 
+import re
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from datetime import timedelta
@@ -13,11 +14,12 @@ from bot.core.declarations.inputs import Cells
 from bot.core.dialogs import form_rows
 from bot.understanding.tags import Span
 from bot.understanding.values.late_rules import is_limit, is_whole_rule
-from bot.understanding.values.number_words import in_figures, plain_number, read_number, read_period
+from bot.understanding.values.number_words import POINTS, in_figures, plain_number, read_number, read_period
 from bot.understanding.values.slot import Slot
 from protos.limits import LATE_STEPS_MAX
 
 _ALL = 100
+_IN_POINTS = re.compile(rf"\w+ {POINTS}", re.IGNORECASE)
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,7 +68,7 @@ def _steps(slot: Slot, stored: Sequence[_Step]) -> list[_Step]:
     only = stored[0] if len(stored) == 1 else _Step(None)
     if not (said or slot.has("per", "after")):
         return list(stored) or [_Step(None)] * (not slot.has("until"))
-    percents = [_percent(slot.word(span), is_credit=span.part == "credit" and not rates) for span in said]
+    percents = [_deduction(slot, span, is_credit=span.part == "credit" and not rates) for span in said]
     percents = percents or [only.percent]
     starts = [_minutes(slot, span) for span in periods]
     if len(starts) < len(percents) or periods[-1].part == "within":
@@ -111,11 +113,21 @@ def _row(step: _Step) -> Cells:
     return late_penalties.row("every" if step.every else "after", step.every or step.start, percent)
 
 
-def _percent(words: str, *, is_credit: bool = False) -> int | None:
-    number = read_number(plain_number(words))
-    if number is None or number != int(number):
+def _deduction(slot: Slot, span: Span, *, is_credit: bool) -> int | None:
+    """Points are a percentage only of one assignment, and only if that is a whole number."""
+    percent = _percent(slot.word(span))
+    if percent is None or not _IN_POINTS.match(slot.job.source.text, span.start):
+        return _ALL - percent if is_credit and percent is not None else percent
+    share = divmod(_ALL * percent, slot.assignment.maximum) if slot.assignment else None
+    if share is None or share[1]:
+        slot.give_up([span])
         return None
-    return _ALL - int(number) if is_credit else int(number)
+    return share[0]
+
+
+def _percent(words: str) -> int | None:
+    number = read_number(plain_number(words))
+    return None if number is None or number != int(number) else int(number)
 
 
 def _minutes(slot: Slot, span: Span) -> int | None:

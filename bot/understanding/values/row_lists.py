@@ -13,6 +13,8 @@ from bot.understanding.values.number_words import NUMBER
 from bot.understanding.values.probes import CHARACTERS_MAX
 from bot.understanding.values.readers import meaning_of
 from bot.understanding.values.slot import Source
+from bot.understanding.wording import frequent_words
+from documents.language.words import split
 
 _NAME, _NUMBER = "groups.name", "groups.number"
 _SHARE = rf"(?P<number>{NUMBER}(?P<unit> ?(?:%|percent\b|prozent\b))?)"
@@ -89,7 +91,13 @@ def _spans(row: re.Match[str]) -> list[Span]:
 
 
 def _is_whole_group(text: str, row: range, tagged: Sequence[Span]) -> bool:
-    """The tagger knows better which words are the name in "labs should now be 30%"."""
+    """The tagger knows better which words are the name in "make labs 30%", but can cut a rare name."""
     free = (text[at] for at in row if not any(span.start <= at < span.end for span in tagged))
     is_pair = sorted(span.tag for span in tagged) == [_NAME, _NUMBER]
-    return is_pair and not re.search(r"\d|\w (?:and|und) ", "".join(free))
+    has_more = re.search(r"\d|\w (?:and|und) ", "".join(free))
+    before = (
+        {word.text for word in split(text[row.start : min(each.start for each in tagged)])}
+        if tagged
+        else set()
+    )
+    return is_pair and not has_more and not (before and before.isdisjoint(frequent_words()))
