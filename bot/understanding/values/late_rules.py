@@ -85,7 +85,7 @@ def _period_tag(source: Source, span: Span, clause: str, percents: Sequence[Span
         is_step = any(_precedes(source, each, span) for each in percents)
         words = clause.partition("@")[0] if is_step else clause
         return UNTIL if _REFUSED.search(words) else span.tag if span.tag == UNTIL else STEP
-    return WITHIN if "first @" in clause else span.tag
+    return WITHIN if "first" in f"{clause} {source.typed(span)}".split() else span.tag
 
 
 def is_limit(source: Source, span: Span, spans: Sequence[Span]) -> bool:
