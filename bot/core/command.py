@@ -11,7 +11,7 @@ from bot.core.declarations.confirmation import ALWAYS, AmendableConfirmation, Co
 from bot.core.declarations.inputs import Rows
 from bot.core.declarations.listeners import AnswerListener, Listener, RecipientName, Subject
 from bot.core.declarations.running_chat import AnyChat
-from bot.core.declarations.understanding import Suitability
+from bot.core.declarations.understanding import Addressee, Suitability
 from bot.core.i18n import LazyText
 from bot.core.messages import Reply, Role, StreamedReply
 
@@ -86,6 +86,8 @@ class Command:
     """Gets the `Job` and each row of words that was read. It can change the row, or refuse the job."""
     sentence_fit: Callable[[Any, Words, Any], Awaitable[Suitability]] | None = None
     """Gets the chat, the words, and the assignments among them."""
+    writes_to: Addressee = Addressee.NOBODY
+    """Words about these people are only suggested as its text: "tell Ada that she has to come"."""
     only_shows: Callable[[Any, Declared], bool] | None = None
     """Whether it changes nothing with these values. It then runs without a card."""
     sentence_card: Callable[[Any, Declared], Awaitable[Reply | None]] | None = None

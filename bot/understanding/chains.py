@@ -5,7 +5,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from bot.core.command import Command
-from bot.core.declarations.understanding import CREATED_BY, Reading, Recent, Sense
+from bot.core.declarations.understanding import CREATED_BY, Addressee, Reading, Recent, Sense
 from bot.understanding.corrections import LISTS_OF_STUDENTS
 from bot.understanding.guess import Guess
 from bot.understanding.intents import QUESTION, Intent, intents
@@ -100,18 +100,15 @@ def _about(reading: Reading, assignment: str) -> Reading:
 
 def _only_notifies(message: Message, first: Reading, second: Reading) -> bool:
     """Whether the second request has no text of its own, and is for people whom the first concerns."""
+    readers = message.chat.registry.commands[second.command].writes_to
     has_text = second.suggested or second.words.keys() - {"students", "section"}
-    if (
-        second.command not in {MESSAGE, "announce"}
-        or has_text
-        or not all(map(only_says_to_tell, second.unused))
-    ):
+    if Addressee.STUDENTS not in readers or has_text or not all(map(only_says_to_tell, second.unused)):
         return False
     args = (arg for arg in message.chat.registry.commands[first.command].args if arg.name in first.words)
     if not any(arg.people or arg.name == "section" for arg in args):
         return True
     concerned, told = (_recent_after(message, each).people for each in (first, second))
-    is_pronoun = second.command == MESSAGE and not second.words
+    is_pronoun = Addressee.STUDENT in readers and not second.words
     return is_pronoun or set() < set(told) <= set(concerned)
 
 

@@ -15,17 +15,15 @@ from bot.core.i18n import _
 from bot.core.messages import Role
 from bot.core.phrases import shorten
 from bot.understanding.course import Course
-from bot.understanding.guess import CANCEL, REGRADE, Guess
+from bot.understanding.guess import CANCEL, Guess
 from bot.understanding.intents import QUESTION, Template, family, intents
-from bot.understanding.pronouns import with_fitting_people, with_shown_list
+from bot.understanding.pronouns import with_fitting_people
 from bot.understanding.reported_speech import with_own_words
 from bot.understanding.safeguards import (
-    exceptions_to_release,
-    safe_spans,
     swallowed_words,
     with_exceptions,
     with_short_orders,
-    with_whole_reason,
+    with_whole_work,
 )
 from bot.understanding.tagger.model import Tagged
 from bot.understanding.tags import EXCEPT, Span
@@ -35,7 +33,6 @@ from bot.understanding.values.items import assignment_items
 from bot.understanding.values.names import items_like
 from bot.understanding.values.probes import Probe
 from bot.understanding.values.readers import meaning_of
-from bot.understanding.waiting_requests import for_waiting_request
 from bot.understanding.wording import frequent_words, is_known
 from documents.language.words import split
 
@@ -84,19 +81,8 @@ class Message:
             return await self._as_question(reading, guess, template)
         if spans is None:
             spans = self.tagged.spans(guess.request, intent.name)
-        students = {
-            user.username
-            for user in self.course.users
-            if user.role == Role.STUDENT.value and not user.disabled
-        }
-        if set() < students.intersection(self.recent.people) < students:
-            spans = with_shown_list(
-                intent.name, self.text, range(guess.request.start, guess.request.end), spans
-            )
         if not needs_teaching(command, chat.roles):  # its refusal offers /teach, whatever the values
             reading = await self.with_values(reading, guess, template, spans)
-            if not name:
-                reading = await for_waiting_request(Source(chat, self.course, self.text), reading, spans)
         return with_own_words(chat, reading, self.words_of(guess)) if reading.command else reading
 
     async def offers(self, *guesses: Guess, besides: str = "") -> list[Reading]:
@@ -154,7 +140,7 @@ class Message:
             self.preferred,
             self.differences,
         )
-        filled = await fill(source, template, safe_spans(command, self.text, place, spans))
+        filled = await fill(source, template, with_whole_work(command, place, spans))
         if filled.refusal:
             begun = reading.intent if filled.answers else ""
             return Reading(Sense.UNCLEAR, 1.0, begun, filled.refusal, others=filled.answers)
@@ -168,12 +154,11 @@ class Message:
         places = [*check.overlooked(place, spans), *(check.place_of(span, spans) for span in lost)]
         swallowed = swallowed_words(Probe(source, command), filled) if intent.saves else ()
         reading = replace(reading, unused=quoted(self.text, [*places, *swallowed]))
-        if command.name == REGRADE and not self.known_words:
-            reading = with_whole_reason(reading, source, filled)
+        if filled.instead:
+            reading = _as_other_intent(reading, *filled.instead)
         if not intent.saves:
             return reading if guess.is_staff else self._without_unknown_work(command, reading)
-        exceptions = [check.place_of(span, spans) for span in filled.not_excluded]
-        if exceptions := exceptions or exceptions_to_release(command, self.text, spans):
+        if exceptions := [check.place_of(span, spans) for span in filled.not_excluded]:
             return _refusal(quoted(self.text, exceptions))
         is_everybody_else = not self.known_words and _names_only_exceptions(command, spans)
         if guess.is_staff and (is_everybody_else or not _has_audience(command, reading)):
@@ -233,6 +218,12 @@ class Message:
             if hits is None or hits.total:
                 return terms
         return "".join(attempts[:1])
+
+
+def _as_other_intent(reading: Reading, name: str, words: Mapping[str, str]) -> Reading:
+    label, template = _(intents()[name].label), intents()[name].templates[0]
+    words = {**template.fixed_words, **words}
+    return replace(reading, intent=name, label=label, command=template.command, words=words, others=())
 
 
 def _without_other_words(reading: Reading) -> Reading:

@@ -1,12 +1,11 @@
 """Checks that "her" or "these three" fits the number of people who were shown."""
 
-import re
 from collections.abc import Sequence
 from dataclasses import replace
 
 from bot.core.command import Command
 from bot.core.declarations.understanding import Recent
-from bot.understanding.tags import GENERAL_TAGS, Request, Span
+from bot.understanding.tags import Request, Span
 from documents.language.words import Word, number, split, words_of
 
 _COUNTS = {
@@ -14,27 +13,6 @@ _COUNTS = {
     **dict.fromkeys(words_of("both beide beiden"), 2),
 }
 _THEM = words_of("them ihnen")
-_EXPORTS = frozenset({"exportstudents", "gradebook.export"})
-_OBJECT = re.compile(
-    r"(?<!\bis )\b(?:that|this|it|them|these|those|das|diese)\b"
-    r"(?! (?!(?:liste?|as|to|in|into|for|please|als|nach|bitte)\b)\w)",
-    re.IGNORECASE,
-)
-"""A pronoun that stands alone, unlike in "this class" or "students that failed"."""
-
-
-def with_shown_list(intent: str, text: str, place: range, spans: Sequence[Span]) -> Sequence[Span]:
-    """Below a part of the class, "export that" means those students. An export that takes no names shows the
-    pronoun as unused."""
-    found = _OBJECT.search(text, place.start, place.stop) if intent in _EXPORTS else None
-    if found is None:
-        return spans
-    others = [span for span in spans if not span.start <= found.start() < span.end]
-    if any(span.arg not in {"form", "sort", *GENERAL_TAGS} for span in others) or any(
-        span.arg == "names" for span in spans
-    ):
-        return spans
-    return [*others, Span("names=that", *found.span())]
 
 
 def untagged_pronoun(

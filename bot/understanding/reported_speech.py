@@ -8,12 +8,10 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from bot.chat import Chat
-from bot.core.declarations.understanding import Reading
+from bot.core.declarations.understanding import Addressee, Reading
 from bot.core.messages import Role
 from documents.language.words import split, words_of
 
-_TO_ONE_STUDENT = words_of("message answer feedback")
-_TO_PEOPLE = _TO_ONE_STUDENT | words_of("announce post ask personal")
 _SUBORDINATING = words_of("whether ob dass")
 """After the German ones, the verb comes last."""
 _TOPIC = words_of("about regarding ueber")
@@ -30,7 +28,8 @@ _SET_OFF = re.compile(r"""(?:^\W*|[:\n]\W*|["“„']\s*)$""")
 
 def with_own_words(chat: Chat, reading: Reading, message: str) -> Reading:
     """Takes the text out of the reading, unless it stands on its own."""
-    args = chat.registry.commands[reading.command].args if reading.command in _TO_PEOPLE else ()
+    command = chat.registry.commands[reading.command]
+    args = command.args if command.writes_to else ()
     name = next((arg.name for arg in args if arg.rest and not arg.people and arg.name in reading.words), "")
     text = reading.words.get(name, "")
     order, found, _rest = message.rpartition(text) if text else ("", "", "")
@@ -39,7 +38,11 @@ def with_own_words(chat: Chat, reading: Reading, message: str) -> Reading:
     words = [word.text for word in split(text) if word.text[0].isalnum()]
     only_points = bool(words) and (_POINTING.issuperset(words) or words[1:] == ["the"])
     is_staff = chat.role is not Role.STUDENT
-    if not (only_points or _is_clause(order, text, words) or (is_staff and _names_reader(reading, words))):
+    if not (
+        only_points
+        or _is_clause(order, text, words)
+        or (is_staff and _names_reader(command.writes_to, words))
+    ):
         return reading
     first, *others = ({key: word for key, word in row.items() if key != name} for row in reading.rows)
     return replace(reading, words=first, more_rows=tuple(others), suggested="" if only_points else text)
@@ -67,14 +70,13 @@ def _is_clause(order: str, text: str, words: Sequence[str]) -> bool:
     return bool(edge & _SUBORDINATING or is_question or is_topic or is_about_reader)
 
 
-def _names_reader(reading: Reading, words: Sequence[str]) -> bool:
+def _names_reader(readers: Addressee, words: Sequence[str]) -> bool:
     """ "Their" can also be about a plural before it: "the grades are out, their average is 14"."""
-    if reading.command in _TO_ONE_STUDENT and not _HE_OR_SHE.isdisjoint(words):
+    if Addressee.STUDENT in readers and not _HE_OR_SHE.isdisjoint(words):
         return True
     before = next((words[:at] for at, word in enumerate(words) if word in _THEY), None)
-    is_to_several = reading.command in {"message", "announce"}
     return (
-        is_to_several
+        Addressee.STUDENTS in readers
         and before is not None
         and not any(len(word) > 3 and word.endswith("s") for word in before)
     )

@@ -349,8 +349,43 @@ async def test_names_that_fit_several(staff: Person, say: Say) -> None:
         await staff.say("/cancel")
 
 
-async def test_an_exception_is_not_muted(say: Say) -> None:
-    card = await say("change_settings.mute", "mute [mute=all: everything] except [mute=grades: marks]")
+@pytest.mark.parametrize(
+    "work",
+    [
+        "[assignment=all: all] [assignment: problem sets]",
+        "[assignment=all: all problem sets]",
+        "all the [assignment: problem sets]",
+        "[assignment=all: every] [assignment: problem set]",
+    ],
+)
+async def test_all_of_a_series_are_no_other_assignments(staff: Person, say: Say, work: str) -> None:
+    await _do(staff, *(f'/newassignment "Problem set {number}" 10 +7d Solve.' for number in (1, 2)))
+    card = await say("changeassignment", f"allow [attempts: 2] attempts on {work}")
+    assert card.count("Change ") == card.count("Change Problem set") == 2
+    assert "did not use" not in card
+
+
+async def test_a_reason_for_a_regrade_is_a_clause_or_the_whole_request(course: Course, say: Say) -> None:
+    amara = await course.sign_in("amara")
+    for marked, reason in {
+        "regrade [assignment: hw1]: [reason: page 2] is there": "page 2 is there",
+        "i think [assignment: hw1] [reason: got too little]": "i think hw1 got too little",
+    }.items():
+        await say("regrade", marked, amara)
+        assert amara.state.dialog.words == {"assignment": "A1", "reason": reason}
+        await amara.say("/cancel")
+
+
+async def test_a_text_keeps_its_first_sentence_and_a_title_its_middle(staff: Person, say: Say) -> None:
+    await say("announce", "Good luck to everyone! [text: The exam is in room 4.]")
+    assert staff.state.dialog.words["text"] == "Good luck to everyone! The exam is in room 4."
+    await staff.say("/cancel")
+    await say("change_course.title", "the course is [title: BIO 210] Marine [title: Ecology]")
+    assert staff.state.dialog.words["title"] == "BIO 210 Marine Ecology"
+
+
+async def test_an_exception_is_not_muted(staff: Person) -> None:
+    card = await staff.say("mute everything except marks")
     assert "polls" in card and "grades" not in card
 
 

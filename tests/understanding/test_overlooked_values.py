@@ -1,4 +1,4 @@
-"""The course and the command's arguments mend tags that are missing or wrong. The tests give the tags."""
+"""Values that the tagger can easily overlook or mistake. Tests that use `say` give the tags."""
 
 import pytest
 
@@ -23,24 +23,18 @@ def _words(person: Person) -> dict[str, str]:
 @pytest.mark.sweep
 @pytest.mark.parametrize(
     "items",
-    [
-        "[assignment: homeworks 2] and [points: 3]",
-        "[assignment: homework 2] and 3",
-        "[assignment: hw 1], [due: 2] & [attempts: 3]",
-    ],
+    ["homeworks 2 and 3", "homework 2 and 3", "hw 1, 2 & 3"],
 )
-async def test_a_number_in_a_list_of_items_is_an_item(say: Say, items: str) -> None:
-    card = await say("changeassignment.due", f"postpone {items} by [due: two days]")
+async def test_a_number_in_a_list_of_items_is_an_item(staff: Person, items: str) -> None:
+    card = await staff.say(f"postpone {items} by two days")
     assert "A counter that counts once" in card
     assert "Five logs" in card
     assert "Points" not in card
     assert "Attempts" not in card
 
 
-async def test_a_listed_item_that_is_missing_is_no_other_value(say: Say) -> None:
-    reply = await say(
-        "changeassignment.due", "postpone [assignment: homeworks 2] and [points: 8] by [due: a day]"
-    )
+async def test_a_listed_item_that_is_missing_is_no_other_value(staff: Person) -> None:
+    reply = await staff.say("postpone homeworks 2 and 8 by a day")
     assert "Points" not in reply
     assert "8" in reply
 
@@ -100,24 +94,24 @@ async def test_a_greeting_is_no_day(say: Say, greeting: str) -> None:
     ],
 )
 async def test_a_number_is_for_the_argument_that_its_noun_names(
-    staff: Person, say: Say, clause: str, attempts: str | None
+    staff: Person, clause: str, attempts: str | None
 ) -> None:
-    await say("changeassignment", f"make [assignment: hw2] worth [points: 45] points, {clause}")
+    await staff.say(f"make hw2 worth 45 points, {clause}")
     assert _words(staff).get("attempts") == attempts
 
 
 @pytest.mark.sweep
 @pytest.mark.parametrize("clause", ["one absence", "with one absence allowed", "one absence is free"])
-async def test_attendance_allows_an_absence_without_a_tag(staff: Person, say: Say, clause: str) -> None:
+async def test_attendance_allows_an_absence(staff: Person, clause: str) -> None:
     await staff.say("/takeattendance absent=bilal rest=present")
-    card = await say("gradeattendance", f"grade attendance, [points: 5] points, {clause}")
+    card = await staff.say(f"grade attendance, 5 points, {clause}")
     assert "Absences allowed: 1" in card
 
 
-async def test_a_name_without_a_rule_is_that_of_the_group(staff: Person, say: Say) -> None:
+async def test_the_lowest_score_of_a_group_is_dropped(staff: Person) -> None:
     await staff.say("/weights Homework 60: A1 A2 A3; Quizzes 40: A4 A5 others=none")
     await staff.say("yes")
-    card = await say("set_weights", "ignore the [groups.drop=1: worst] [rules.name: homework] score")
+    card = await staff.say("ignore the worst homework score")
     assert "without the lowest grade" in card
 
 

@@ -28,6 +28,7 @@ from bot.core.declarations.arg_kinds import ButtonOption
 from bot.core.declarations.args import Arg
 from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.roles import GROUP, STAFF, STUDENTS
+from bot.core.declarations.understanding import Addressee
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Content, quote
@@ -247,6 +248,7 @@ async def _card_for_missing_work(chat: Chat, assignment_id: str, text: str) -> R
     confirm=Confirmation(preview_announcement),
     recipient=lambda words, item: _("Announcement"),
     title=N_("Announcement"),
+    writes_to=Addressee.STUDENTS,
 )
 @by_section("announce")
 async def announce(chat: Chat, values: AnnounceArgs) -> Reply:

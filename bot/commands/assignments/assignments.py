@@ -12,6 +12,7 @@ from bot.chat import Chat
 from bot.client import Assignment, AssignmentChange, Extension, Quiz, Team
 from bot.commands.assignments import agenda, first_lines, router
 from bot.commands.assignments.assignment_lines import assignment_row, open_button, own_work, state_fact
+from bot.commands.assignments.list_sentences import read_assignment, read_due_days
 from bot.commands.assignments.rating_links import missing_teams, rating_buttons
 from bot.commands.assignments.student_view import PREVIEW, preview_assignment, preview_button
 from bot.commands.assignments.subscription import set_subscription, subscribe_buttons
@@ -23,7 +24,7 @@ from bot.core.bad_values import BadValue
 from bot.core.blocks import Attached, Listing, Row, Search, facts, in_panel
 from bot.core.dates import Calendar
 from bot.core.declarations.args import Arg, Choice, Option
-from bot.core.declarations.meanings import Meaning, Sort
+from bot.core.declarations.meanings import Meaning, Reader, Sort
 from bot.core.declarations.roles import GROUP, MAY_EXTEND, SIGNED_IN
 from bot.core.errors import ignoring
 from bot.core.i18n import N_, _, ngettext, unless_zero
@@ -80,7 +81,7 @@ def _when(calendar: Calendar) -> Arg:
         "when",
         N_("Due when? For example today, “this week”, “next week” or “by fri”."),
         parse=partial(read_days, calendar),
-        meaning=Meaning(Sort.DAYS),
+        meaning=Meaning(Sort.DAYS, reader=Reader(read_due_days)),
     )
 
 
@@ -113,7 +114,9 @@ class AssignmentsArgs(TypedDict):
     _ABOUT,
     _when,
     AT,
-    replace(ASSIGNMENT, required=False),
+    replace(
+        ASSIGNMENT, required=False, meaning=Meaning(Sort.ITEM, letters="A", reader=Reader(read_assignment))
+    ),
     FILE_NUMBER,
     arguments.text_arg(
         "title", N_("Which assignment? Words from its title."), TITLE_CHARACTERS_MAX, required=False

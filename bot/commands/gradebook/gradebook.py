@@ -12,6 +12,7 @@ from bot.arguments.sections import SECTION, by_section
 from bot.chat import Chat
 from bot.client import Assignment, Grade, Progress
 from bot.commands.gradebook import router
+from bot.commands.gradebook.export_sentences import with_shown_list
 from bot.commands.gradebook.open_work import with_open_work
 from bot.commands.routing import menu_button
 from bot.content.tables import csv_files, workbooks
@@ -102,6 +103,7 @@ class GradebookArgs(TypedDict):
     ButtonOption("column", arguments.item_id("A")),
     aside=True,
     title=N_("Gradebook"),
+    sentence_tags=with_shown_list,
 )
 @by_section("gradebook")
 async def show_gradebook(chat: Chat, values: GradebookArgs) -> Reply:

@@ -23,6 +23,7 @@ from bot.commands.grading.comment_input import (
     the_comment,
     typed_points,
 )
+from bot.commands.grading.comment_sentences import with_comments_assignment
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.bad_values import BadValue
@@ -112,6 +113,7 @@ async def _present(chat: Chat, values: DeductionsArgs) -> Present | None:
     present=_present,
     label=N_("Deductions"),
     sentence_fit=on_grades,
+    sentence_tags=with_comments_assignment,
 )
 async def deductions(chat: Chat, values: DeductionsArgs) -> Reply:
     if is_change(values):

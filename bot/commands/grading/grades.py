@@ -25,6 +25,7 @@ from bot.client import (
 from bot.commands.grading import own_selection, router
 from bot.commands.grading.own_grades import grade_row, grades_reply, open_grade_button, with_title
 from bot.commands.grading.own_marks import DEDUCTION, mark_button, mark_card
+from bot.commands.grading.regrade_sentences import with_whole_reason
 from bot.commands.routing import menu_button
 from bot.commands.submissions.submissions import grade_of
 from bot.core import phrases
@@ -313,6 +314,7 @@ class RegradeArgs(TypedDict):
     recipient=with_item(lambda item: _("Regrade request for {item}", item=item)),
     title=N_("Regrade request"),
     sentence_fit=on_grades,
+    sentence_tags=with_whole_reason,
 )
 async def request_regrade(chat: Chat, values: RegradeArgs) -> Reply:
     receipt = await chat.lms.post(

@@ -25,6 +25,7 @@ from bot.commands.grading.graded_work import (
     students_without_work,
     work_arg,
 )
+from bot.commands.grading.point_sentences import with_differences
 from bot.commands.grading.rubric_input import Marks, points_arg, put_grade, scored
 from bot.commands.grading.shares import DIVIDE, divide, shares_of
 from bot.commands.grading.team_grades import (
@@ -54,6 +55,7 @@ from bot.core.blocks import Badge, Listing, Row, Tone
 from bot.core.declarations.arg_kinds import OptionalFiles, VersionOption, WithFiles
 from bot.core.declarations.args import Arg, Choice, Choices, Words
 from bot.core.declarations.roles import MAY_EXTEND, MAY_RELEASE, STAFF
+from bot.core.declarations.understanding import Addressee
 from bot.core.dialogs.questions import CHOICES_MAX
 from bot.core.errors import BadArgument, unless_failed
 from bot.core.i18n import N_, LazyText, _, ngettext, unless_zero
@@ -325,6 +327,8 @@ def _feedback_arg(name: str) -> Arg:
     subject=GRADED_WORK,
     lists=("submissions",),
     label=N_("Add feedback"),
+    sentence_tags=with_differences,
+    writes_to=Addressee.STUDENT,
 )
 async def give_feedback(chat: Chat, values: FeedbackArgs) -> Reply:
     if not values["text"] and not values["files"]:
@@ -540,6 +544,7 @@ class _OverwrittenGrade(VersionOption):
     subject=GRADED_WORK,
     lists=("pending",),
     title=N_("Grade"),
+    sentence_tags=with_differences,
 )
 async def give_grade(chat: Chat, values: GradeArgs) -> Reply:
     work = values["submission"]

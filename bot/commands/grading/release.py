@@ -25,6 +25,7 @@ from bot.commands.grading.grading import (
     missing_test_runs,
     partly_graded,
 )
+from bot.commands.grading.release_sentences import with_exceptions
 from bot.commands.grading.team_grades import recipients_in, team_grades
 from bot.commands.routing import menu_button
 from bot.commands.submissions.submissions import grade_of
@@ -218,6 +219,7 @@ async def _versions(chat: Chat, values: ReleaseArgs) -> list[Choice]:
     lists=("pending",),
     title=N_("Release grades"),
     sentence_fit=on_grades,
+    sentence_tags=with_exceptions,
 )
 async def release(chat: Chat, values: ReleaseArgs) -> Reply:
     return await (_release_one if values["item"].startswith("S") else _release_all)(chat, values)

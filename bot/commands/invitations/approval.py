@@ -10,6 +10,7 @@ from bot.arguments.people import person_name, require_student, student_names, us
 from bot.chat import Chat
 from bot.client import Decisions, JoinMatch, JoinRequest, LmsError, Receipt, User
 from bot.commands.invitations import router
+from bot.commands.invitations.approval_sentences import read_request, with_applicants
 from bot.commands.invitations.requests import (
     CLEAR,
     LIST,
@@ -30,7 +31,7 @@ from bot.core.bad_values import BadValue
 from bot.core.declarations.arg_kinds import PeopleArg, TextArg
 from bot.core.declarations.args import Arg, Option, PartQuestion
 from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, NoCard, Prepared
-from bot.core.declarations.meanings import Meaning, Sort
+from bot.core.declarations.meanings import Meaning, Reader, Sort
 from bot.core.declarations.naming import People
 from bot.core.declarations.roles import ADMINISTRATORS, ASSISTANTS, STAFF
 from bot.core.errors import BadArgument
@@ -182,7 +183,7 @@ def _bulk_card(chat: Chat, requests: Sequence[JoinRequest]) -> Card | None:
         N_("Which request, such as J17? Without one, all clear ones. list shows all."),
         parse=_request_or_list,
         required=False,
-        meaning=Meaning(Sort.ITEM, letters="J", unclear_word=LIST),
+        meaning=Meaning(Sort.ITEM, letters="J", unclear_word=LIST, reader=Reader(read_request)),
     ),
     arguments.yes_no_option("new", N_("yes makes a new account for the request.")),
     Option(
@@ -205,6 +206,7 @@ def _bulk_card(chat: Chat, requests: Sequence[JoinRequest]) -> Card | None:
     ),
     only_shows=lambda chat, values: not values.get(PREPARED),
     label=N_("Approve requests"),
+    sentence_tags=with_applicants,
 )
 async def approve(chat: Chat, values: ApproveArgs) -> Reply:
     if values.get(PREPARED):

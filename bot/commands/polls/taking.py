@@ -16,6 +16,7 @@ from bot.client import AttendanceStatus, Attendee, Lecture, NewAttendanceList, P
 from bot.commands.polls import router
 from bot.commands.polls.advance_excuses import save_excuses
 from bot.commands.polls.attendance import PRESENCE_WORDS, meeting_name, turnout
+from bot.commands.polls.attendance_sentences import read_day, with_untagged_day
 from bot.commands.polls.checklist import LECTURE_ID, Tick, conflict_note, save_ticks, status_of
 from bot.core import phrases
 from bot.core.bad_values import BadValue
@@ -24,6 +25,7 @@ from bot.core.dates import Calendar
 from bot.core.declarations.arg_kinds import ButtonOption, DateArg, InPlaceOption, PeopleArg, SkippableChoice
 from bot.core.declarations.args import Arg, Choice, Option
 from bot.core.declarations.inputs import Input, Kind
+from bot.core.declarations.meanings import Meaning, Reader, Sort
 from bot.core.declarations.naming import People
 from bot.core.declarations.roles import STAFF
 from bot.core.errors import BadArgument
@@ -117,6 +119,7 @@ def _day(calendar: Calendar) -> Arg:
         label=N_("Day"),
         input=Input(Kind.DAY),
         known=_today,
+        meaning=Meaning(Sort.DATE, reader=Reader(read_day)),
         replaced_by=_BUTTONS,
     )
 
@@ -210,6 +213,7 @@ class TakeArgs(Meeting):
     PAGE,
     label=N_("Take attendance"),
     submit_label=N_("Open the list"),
+    sentence_tags=with_untagged_day,
 )
 async def take_attendance(chat: Chat, values: TakeArgs) -> Reply:
     if values["tick"]:

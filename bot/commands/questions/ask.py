@@ -50,6 +50,7 @@ from bot.core.declarations.arg_kinds import TextArg
 from bot.core.declarations.args import Arg, Choice, Words
 from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, NoCard, Prepared
 from bot.core.declarations.roles import GROUP, STUDENTS
+from bot.core.declarations.understanding import Addressee
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import Button, FileRef, InGroup, Reply, Role, StreamedReply, Topic
@@ -429,6 +430,7 @@ async def _question_choices(chat: Chat, values: AskArgs) -> list[Choice]:
     begun_by_question=True,
     label=N_("Ask a question"),
     recipient=_name_of_recipient,
+    writes_to=Addressee.OTHERS,
 )
 async def ask(chat: Chat, values: AskArgs) -> Reply | StreamedReply:
     recipient = values["to"]

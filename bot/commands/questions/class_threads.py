@@ -48,6 +48,7 @@ from bot.core.declarations.arg_kinds import ButtonOption, TextArg
 from bot.core.declarations.args import Arg, Choice, Option, PartQuestion
 from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, NoCard, Prepared
 from bot.core.declarations.roles import INSTRUCTORS, STAFF, STUDENTS
+from bot.core.declarations.understanding import Addressee
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, FileRef, Reply, Role
@@ -193,6 +194,7 @@ async def preview_post(chat: Chat, values: PostArgs) -> Card:
     confirm=Confirmation(preview_post, label=N_("Send")),
     label=N_("Post to the class"),
     recipient=lambda words, item: _("Post to the class"),
+    writes_to=Addressee.OTHERS,
 )
 async def post(chat: Chat, values: PostArgs) -> Reply:
     text = await _text_of_post(chat, values)

@@ -50,6 +50,7 @@ from bot.core.declarations.args import Arg, Choice, CountedChoices
 from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, NoCard, Prepared
 from bot.core.declarations.listeners import with_item
 from bot.core.declarations.roles import ADMINISTRATORS, STAFF
+from bot.core.declarations.understanding import Addressee
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import Button, FileRef, Reply
@@ -240,6 +241,7 @@ async def _draft_choice(chat: Chat, values: AnswerSoFar) -> list[Choice]:
     lists=("inbox",),
     recipient=with_item(lambda item: _("Answer to {item}", item=item)),
     title=N_("Answer"),
+    writes_to=Addressee.STUDENT,
 )
 async def send_answer(chat: Chat, values: AnswerArgs) -> Reply:
     query_id, words = values["question"], values["text"]

@@ -14,6 +14,7 @@ from bot.core import phrases
 from bot.core.declarations.arg_kinds import ButtonOption, TextArg
 from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.roles import STUDENTS
+from bot.core.declarations.understanding import Addressee
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, FileRef, Reply
 from bot.core.richtext import quote
@@ -85,6 +86,7 @@ async def preview_personal(chat: Chat, values: PersonalArgs) -> Reply:
     confirm=Confirmation(preview_personal, label=N_("Send")),
     label=N_("Write to an instructor"),
     recipient=_recipient,
+    writes_to=Addressee.OTHERS,
 )
 async def send_personal(chat: Chat, values: PersonalArgs) -> Reply:
     text, subject_id = await _text_and_subject(chat, values)

@@ -17,6 +17,7 @@ from bot.core.bad_values import BadValue
 from bot.core.declarations.arg_kinds import ButtonOption
 from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.roles import MAY_ANNOUNCE, STAFF
+from bot.core.declarations.understanding import Addressee
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply, Role
 from bot.core.richtext import bold
@@ -90,6 +91,7 @@ async def preview_message(chat: Chat, values: MessageArgs) -> Reply:
     title=N_("Private message"),
     recipient=lambda words, item: _("Private message"),
     sentence_fit=on_open_work,
+    writes_to=Addressee.STUDENT | Addressee.STUDENTS,
 )
 async def send_message(chat: Chat, values: MessageArgs) -> Reply:
     names = await names_of(chat, values["students"])

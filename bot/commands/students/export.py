@@ -7,7 +7,9 @@ from bot.arguments.sections import SECTION, by_section, keep_section_in_buttons
 from bot.arguments.selection import CONDITIONS, Conditions, selection_of
 from bot.chat import Chat
 from bot.client import CourseRules, Selection, StudentList, StudentRow
+from bot.commands.gradebook.export_sentences import with_shown_list
 from bot.commands.students import router
+from bot.commands.students.list_sentences import complete_conditions
 from bot.content.tables import workbooks
 from bot.core import phrases
 from bot.core.bad_values import BadValue
@@ -36,6 +38,8 @@ class ExportArgs(Conditions):
     ButtonOption("rows"),
     aside=True,
     title=N_("Export students"),
+    sentence_row=complete_conditions,
+    sentence_tags=with_shown_list,
 )
 @by_section("exportstudents", unless=("rows",))
 async def export_students(chat: Chat, values: ExportArgs) -> Reply:

@@ -20,6 +20,7 @@ from bot.arguments.selection import (
 from bot.chat import Chat
 from bot.client import Selection, StudentList, StudentRow
 from bot.commands.students import router
+from bot.commands.students.list_sentences import complete_conditions
 from bot.core.blocks import Badge, Listing, Row
 from bot.core.declarations.arg_kinds import ButtonOption
 from bot.core.declarations.roles import STAFF
@@ -53,6 +54,7 @@ class StudentsArgs(Conditions):
     ALSO,
     aside=True,
     title=N_("Students"),
+    sentence_row=complete_conditions,
 )
 async def list_students(chat: Chat, values: StudentsArgs) -> Reply:
     if values["kept"]:

@@ -20,6 +20,7 @@ from bot.commands.assignments.extensions import another_attempt_button
 from bot.commands.assignments.submission_drafts import describe_drafts
 from bot.commands.routing import menu_button
 from bot.commands.submissions import arrival, counted_attempt, last_answers, router
+from bot.commands.submissions.arrival_sentences import add_latest_work
 from bot.commands.teams.teams import member_names
 from bot.content.autograder import runs
 from bot.content.commented_pdf import commented_pdf
@@ -127,6 +128,7 @@ class SubmissionsArgs(TypedDict):
     aside=True,
     lists=("submissions",),
     label=N_("Submissions"),
+    sentence_row=add_latest_work,
 )
 @by_section("submissions", unless=("submission", "student", "accept", "decline", "count"))
 async def list_submissions(chat: Chat, values: SubmissionsArgs) -> Reply:

@@ -100,4 +100,4 @@ class Meaning:
     unclear_word: str = ""
     """The value that makes the command ask."""
     reader: Reader | None = None
-    """The command's own, in place of that of the sort."""
+    """The command's own, in place of that of the sort. Without parts, it reads the same tags."""

@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from enum import Enum, auto
+from enum import Enum, Flag, auto
 
 from bot.core.messages import Subject
 
@@ -31,6 +31,16 @@ class Sense(Enum):
     CANCEL = auto()
     SECRET = auto()
     """Probably a password."""
+
+
+class Addressee(Flag):
+    """Who reads the text of a command."""
+
+    NOBODY = 0
+    STUDENT = auto()
+    STUDENTS = auto()
+    OTHERS = auto()
+    """The staff, or a student's classmates."""
 
 
 class Suitability(Enum):

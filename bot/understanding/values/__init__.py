@@ -3,8 +3,8 @@
 `readers` chooses how to read a span from the declaration of its argument, so a new setting of a known kind
 needs no code here. A span that no reader takes is reported as unused.
 
-- The tagger may be slightly off. `edges` moves the ends of spans, and `second_look` searches the other words
-  for a value that the command needs.
+- The tagger may be slightly off. `edges` moves the ends of spans, and `implied` searches the other words
+  for an item or a person that the command needs.
 - A sentence gets the likely value where a typed command would ask, because the card shows it.
 - An unclear name never widens the audience. It is narrowed to the argument's choices, or passed on as typed,
   so that the command asks.

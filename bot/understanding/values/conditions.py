@@ -3,14 +3,18 @@
 import re
 from dataclasses import replace
 
-from bot.arguments.goals import read_goal
+from bot.arguments.exams import exams_with_admission
+from bot.arguments.goals import PASS, read_goal
 from bot.arguments.letter_scales import scale_in_use
 from bot.client import Assignment, CourseRules, Selection, StudentList
 from bot.core.bad_values import BadValue
 from bot.core.phrases import plain_points
 from bot.understanding.values.number_words import in_figures, read_number, read_percent, read_score, written
 from bot.understanding.values.numbers import SHARES, as_grade, has_unit, is_german_mark
-from bot.understanding.values.slot import Slot
+from bot.understanding.values.slot import Job, Row, Slot
+from documents.language.words import NEGATIONS, split, words_of
+
+ADMISSION = words_of("admitted admission zugelassen zulassung")
 
 
 def _assignment(slot: Slot) -> Assignment | None:
@@ -92,3 +96,31 @@ async def read_state(slot: Slot) -> list[str]:
     """People also call work missing that is not due yet."""
     state, assignment = slot.one(), _assignment(slot)
     return ["outstanding" if state == "missing" and assignment and not assignment.past_due else state]
+
+
+async def add_exam(job: Job, row: Row) -> None:
+    """ "Who is not admitted?" is about the only exam with an admission. Other conditions would change their
+    meaning with an assignment."""
+    if not (job.command.arg("minimums") and job.command.arg("assignment")):
+        return
+    for span in job.spans:
+        said = {word.text for word in split(job.source.typed(span))}
+        if span.arg not in {"minimums", "state"} or not said & ADMISSION:
+            continue
+        if span.arg == "state":  # the tagger can take "not admitted" for "not submitted"
+            row.pop("state", None)
+            row["minimums"] = "unmet" if said & NEGATIONS else "met"
+        exams = await exams_with_admission(job.source.chat)
+        if len(exams) == 1 and row.keys() - {"section"} == {"minimums"} and not job.unused:
+            row["assignment"] = exams[0]
+
+
+def add_course_result(job: Job, row: Row) -> None:
+    """Failing the course is more than a low total: a minimum or a final grade can decide it."""
+    if not job.command.arg("passed"):
+        return
+    for span in job.spans:
+        is_total = span.arg.startswith("total") or "assignment" not in row
+        if (span.part, span.fixed) == ("word", PASS) and span.arg in row and is_total:
+            del row[span.arg]
+            row["passed"] = "no" if span.arg in {"below", "totalbelow", "atmost"} else "yes"

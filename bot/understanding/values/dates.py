@@ -9,7 +9,7 @@ from zoneinfo import ZoneInfo, available_timezones
 
 from bot import arguments
 from bot.arguments.days import BY, day_of
-from bot.client import Assignment, Presence, Register, Scheduled, Thread
+from bot.client import Assignment, Scheduled, Thread
 from bot.core.bad_values import BadValue
 from bot.core.date_reader import read_month, week_around
 from bot.core.declarations.inputs import Kind
@@ -24,12 +24,9 @@ from bot.understanding.values.slot import Slot
 _DAY = timedelta(days=1)
 _ALMOST_A_YEAR = 330 * _DAY
 _NIGHT = "22:00-07:00"
-_FUTURE_TENSE = re.compile(r"(?<!\bI )(?<!\bwe )\b(?:will|won['’]?t|is going to)\b", re.IGNORECASE)
-"""Not that of the writer, as in "I will mark her present for Thursday"."""
-_PAST_TENSE = re.compile(r"\b(?:was|were|had|did|missed|came|war|waren|hatte?)(?:n['’]?t)?\b", re.IGNORECASE)
 _FOR = re.compile(r"\b(?:for|up to|für|bis zu) $", re.IGNORECASE)
 _TO = re.compile(r"\b(?:to|auf) $", re.IGNORECASE)
-_NEXT_CLAUSE = re.compile(r"[,;:.]| (?:and|but|so|und|aber|-) ")
+NEXT_CLAUSE = re.compile(r"[,;:.]| (?:and|but|so|und|aber|-) ")
 _REJECTED = re.compile(r"\b(?:not|instead of|rather than|nicht|(?:an)?statt)\b.*", re.IGNORECASE)
 _ADDS_OR_ACCEPTS = re.compile(
     r"\b(?:(?P<accepts>accept|allow|take late|^late work|annehm|erlaub)"
@@ -90,10 +87,11 @@ async def add_seconds(slot: Slot, difference: str) -> list[str]:
 
 
 async def read_date(slot: Slot) -> list[str]:
+    return await read_moment(slot, is_past=slot.arg.takes("-7d") and not slot.arg.takes("+7d"))
+
+
+async def read_moment(slot: Slot, *, is_past: bool) -> list[str]:
     now = slot.chat.calendar.now()
-    is_past = slot.arg.takes("-7d") and not slot.arg.takes("+7d")
-    if slot.arg.kind is Kind.DAY and slot.job.command.arg("excused"):
-        is_past = not await _is_coming_meeting(slot)
     is_earlier = slot.one("direction") == "earlier"
     said = list(dict.fromkeys(slot.typed(span) for span in slot.take("", "more") if not span.fixed))
     if not said:
@@ -123,37 +121,6 @@ async def read_date(slot: Slot) -> list[str]:
             return slot.as_sum(moved, str(period.total_seconds())) if is_difference else moved
         loose = replace(loose, day=moved[0].split()[0])
     return [_past(slot, loose) if is_past else await _coming(slot, loose, is_earlier=is_earlier)]
-
-
-async def _is_coming_meeting(slot: Slot) -> bool:
-    """ "Thursday" and "the 14th" are the last ones, unless their clause is in the future tense, or an excuse
-    fits only the coming day. The argument's parser decides for other days, such as "next Thursday"."""
-    if not (spans := [span for span in slot.spans if not span.fixed]):
-        return False
-    text, calendar = slot.job.source.text, slot.chat.calendar
-    said, before = (
-        LooseDate.of(" ".join(map(slot.typed, spans))),
-        _NEXT_CLAUSE.split(text[: spans[0].start])[-1],
-    )
-    if read_period(said.day) is not None:
-        return "in" in f"{before} {slot.typed(spans[0])}".lower().split()[-3:]
-    today = _today(slot)
-    is_open = said.is_weekday or said.plain_day(today, back=True) != said.plain_day(today, back=False)
-    if is_open and _FUTURE_TENSE.search(before + _NEXT_CLAUSE.split(text[spans[0].start :])[0]):
-        return True
-    named = " ".join(slot.row.get(status.value, "") for status in Presence).replace(",", " ").split()
-    last = day_of(calendar.parse_nearby(said.day), calendar) if said.is_weekday else today
-    if last >= today or len(named) != 1 or _PAST_TENSE.search(text):
-        return False
-    planned = (
-        each for register in await slot.chat.lms.get_all(Register) for each in register.advance_excuses
-    )
-    if any((each.student, day_of(each.day, calendar)) == (named[0], last + 7 * _DAY) for each in planned):
-        return True
-    return "excused" in slot.row and not any(
-        day_of(each.started_at, calendar) == last and each.attendees[0].presence is not Presence.PRESENT
-        for each in await slot.chat.lms.lectures(named[0])
-    )
 
 
 def _awaits_item(slot: Slot) -> bool:
@@ -205,12 +172,12 @@ def _is_whole_length(slot: Slot, period: Span) -> bool:
     anchors = [span for span in values if span.arg == slot.meaning.counts_from and span.end <= period.start]
     text = slot.job.source.free_text(values)
     before = text[max((span.end for span in anchors), default=0) : period.start]
-    after = _NEXT_CLAUSE.split(text[period.end :])[0]
+    after = NEXT_CLAUSE.split(text[period.end :])[0]
     if BY_AMOUNT.search(before) or says_more(" ".join([slot.typed(period), *after.split()[:1]])):
         return False
     if not _FOR.search(before):
         return _TO.search(before) is not None and not after.strip()  # unlike "to 2 days later"
-    for clause in reversed(_NEXT_CLAUSE.split(before + after)):
+    for clause in reversed(NEXT_CLAUSE.split(before + after)):
         if words := list(_ADDS_OR_ACCEPTS.finditer(clause.strip())):
             return all(word["accepts"] for word in words)
     return True
@@ -305,8 +272,6 @@ def days_since(slot: Slot, typed: str) -> list[str]:
 
 
 async def read_days(slot: Slot) -> list[str]:
-    if slot.job.command.name == "assignments" and "assignment" in slot.row:
-        return slot.give_up()  # days choose only among several
     found, today = [], _today(slot)
     for typed in slot.words(""):
         said = LooseDate.of(typed)
@@ -337,7 +302,7 @@ async def read_time_of_day(slot: Slot) -> list[str]:
     said, text = " ".join(dict.fromkeys(slot.words(""))), slot.job.source.text
     if re.fullmatch(r"(?:at |um )?[1-9]\d?(?::\d\d)?(?: uhr| o'?clock)?", in_figures(said)):
         before, after = text[: slot.spans[0].start], text[slot.spans[-1].end :]
-        clause = f"{_NEXT_CLAUSE.split(before)[-1]} {_NEXT_CLAUSE.split(after)[0]}"
+        clause = f"{NEXT_CLAUSE.split(before)[-1]} {NEXT_CLAUSE.split(after)[0]}"
         with_part = f"{said} {LooseDate.of(_REJECTED.sub('', clause)).part_of_day}".strip()
         said = with_part if read_time(with_part) else said
     return [_on_clock(said)]

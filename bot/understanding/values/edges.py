@@ -24,7 +24,7 @@ from bot.understanding.values.text_edges import with_whole_texts
 from bot.understanding.wording import frequent_words
 from documents.language.name_order import as_spoken
 from documents.language.names_nouns import KINDS
-from documents.language.words import NEGATIONS, folded
+from documents.language.words import folded
 
 SPANS_MAX = 40
 """With more, only punctuation is removed, because each attempt compares all names of the course."""
@@ -32,7 +32,6 @@ WORDS_ADDED_MAX = 4
 SCALE_WORDS_ADDED_MAX = 12
 _SEPARATOR = re.compile(r"[,;]? (?:and|und|&) |[,;] ")
 _CHOICE_SEPARATOR = re.compile(r", (?:(?:and|or|und|oder) )?")
-_MEANINGFUL = NEGATIONS.union(KINDS, ("but", "last", "next", "all", "alle"))
 _REST_OF_DATE = re.compile(r" from (?:next |this )?(?P<day>\w+)\b(?! to )|(?: [A-Z]\w+){1,2} time\b")
 _QUOTES = '"“”„'
 
@@ -48,7 +47,7 @@ def with_fitted_edges(source: Source, command: Command, spans: Sequence[Span]) -
     found = with_whole_texts(probe, found)
     found = [piece for span in found for piece in _divided(probe, span, found)]
     for at, span in enumerate(found):
-        found[at] = _as_one_word(probe, _grown(probe, span, found))
+        found[at] = _grown(probe, span, found)
     return [limit for span in found for limit in with_comparison(source.text, span)]
 
 
@@ -127,7 +126,11 @@ def _are_one(probe: Probe, first: Span, second: Span, spans: Sequence[Span]) -> 
     sort, whole = probe.sort(first), replace(first, end=second.end)
     gap = probe.source.text[first.end : second.start].strip(" ")
     if sort is Sort.TEXT:
-        return gap in {"", ":", "-"}
+        is_name = all(
+            word.istitle() and word.isalpha() and folded(word) not in frequent_words()
+            for word in gap.split(" ")
+        )
+        return gap in {"", ":", "-"} or is_name
     if sort is Sort.LIST:  # "sand, silt loam or clay", but not "red green or blue"
         return not gap and any(re.search(r"[^\w ]", each) for each in _gaps(probe, first.tag, spans))
     if sort is Sort.DAYS:  # "on Friday", but not "today tomorrow"
@@ -146,9 +149,6 @@ def _are_one_value(probe: Probe, first: Span, second: Span, gap: str) -> bool:
     sort, whole = probe.sort(first), replace(first, end=second.end)
     if sort is Sort.SIGNED_POINTS:  # "half a"
         return not gap and read_number(probe.source.typed(whole)) is not None
-    if sort is Sort.WORD:  # "as ada" are not two names
-        arg = probe.command.arg(first.tag)
-        return bool(arg and arg.takes("anybody")) and _as_one_word(probe, whole).start == second.start
     return gap != "," and bool(probe.values(whole))
 
 
@@ -240,14 +240,3 @@ def _wider(free: str, span: Span, sort: Sort | None) -> list[Span]:
     if (found := before.search(free, earliest, span.start)) and may_add(found) and found[1].lower() != "in":
         starts.append(found.start())  # "hand it in [two days] later" does not count from now
     return [replace(span, start=start, end=end) for start in starts for end in ends][1:]
-
-
-def _as_one_word(probe: Probe, span: Span) -> Span:
-    """Without a frequent word before a value that cannot have two: "as ada"."""
-    arg, typed = probe.command.arg(span.tag), probe.source.typed(span)
-    if arg is None or probe.sort(span) is not Sort.WORD or arg.takes(typed):
-        return span
-    extra, _space, rest = typed.partition(" ")
-    is_name = rest[:1].isalpha() and arg.takes(rest)
-    may_go = is_name and extra in frequent_words() and extra not in _MEANINGFUL
-    return replace(span, start=span.end - len(rest)) if may_go else span

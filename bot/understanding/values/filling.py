@@ -13,26 +13,23 @@ from bot.core.declarations.understanding import Reading
 from bot.core.errors import unless_failed
 from bot.understanding.intents import Template
 from bot.understanding.tags import EXCEPT, NEW, OLD, ORDER, REFERENCES, Span
+from bot.understanding.values.changes import with_changes
 from bot.understanding.values.clauses import clauses
+from bot.understanding.values.conditions import add_course_result, add_exam
 from bot.understanding.values.edges import with_fitted_edges
 from bot.understanding.values.exceptions import with_marked_exceptions
 from bot.understanding.values.implied import (
-    add_admission,
-    add_course_result,
-    add_exam,
-    add_latest_work,
-    commented_assignment,
-    named_applicant,
+    as_whole_kind,
     named_asker,
     named_assignment,
     named_person,
     shown_assignment,
 )
 from bot.understanding.values.joint_rows import clauses_by_assignment, joint
-from bot.understanding.values.people import keep_in_one_list, keep_top
+from bot.understanding.values.late_rules import with_late_rule
+from bot.understanding.values.people import keep_in_one_list
 from bot.understanding.values.probes import Probe
 from bot.understanding.values.readers import REMOVE, SAME, TARGETS, meaning_of, reader_of, reads
-from bot.understanding.values.second_look import reconsidered
 from bot.understanding.values.slot import Job, Row, Slot, Source
 from bot.understanding.values.strays import without_strays
 from bot.understanding.values.texts import edited_text, message_of
@@ -65,6 +62,8 @@ class Filled:
     """The other items that fit a name."""
     differences: Mapping[str, str] = field(default_factory=dict)
     """As in Reading."""
+    instead: tuple[str, Row] | None = None
+    """As in `Job`."""
 
 
 async def fill(source: Source, template: Template, spans: Sequence[Span]) -> Filled:
@@ -72,14 +71,15 @@ async def fill(source: Source, template: Template, spans: Sequence[Span]) -> Fil
     command = source.chat.registry.commands[template.command]
     if any(meaning_of(arg).takes_withdrawn for arg in command.args if arg.is_word):
         source = replace(source, course=source.course.with_withdrawn or source.course)
-    named = [*await named_asker(source, command, spans), *await named_applicant(source, command, spans)]
-    spans = sorted([*spans, *named], key=lambda span: span.start)
-    spans = reconsidered(source, command, with_fitted_edges(source, command, spans))
-    if command.sentence_tags:
-        spans = await command.sentence_tags(Probe(source, command), spans)
+    spans = sorted([*spans, *await named_asker(source, command, spans)], key=lambda span: span.start)
+    probe = Probe(source, command)
+    spans = with_changes(probe, with_fitted_edges(source, command, spans))
+    spans = with_late_rule(source, command, [as_whole_kind(probe, span) for span in spans])
     spans += named_person(source, command, spans)
-    spans += named_assignment(source, template, spans)
-    spans = with_marked_exceptions(Probe(source, command), spans)
+    spans = sorted([*spans, *named_assignment(source, template, spans)], key=lambda span: span.start)
+    if command.sentence_tags:
+        spans = await command.sentence_tags(probe, spans)
+    spans = with_marked_exceptions(probe, spans)
     originals = {
         replace(span, tag=tag): span
         for span in sorted(spans, key=lambda span: span.start)
@@ -92,13 +92,9 @@ async def fill(source: Source, template: Template, spans: Sequence[Span]) -> Fil
     start = {name: word for name, word in template.words.items() if not word.startswith("{")}
     if not source.words and (message := message_of(job)):
         start |= {name: message for name, word in template.words.items() if word == MESSAGE}
-    implied = await commented_assignment(job) or await shown_assignment(job)
-    rows = await _read_rows(job, implied | start | dict(source.words))
+    rows = await _read_rows(job, await shown_assignment(job) | start | dict(source.words))
     for row in rows:
-        add_latest_work(job, row)
-        await add_admission(job, row)
         keep_in_one_list(job, row)
-        await keep_top(job, row)
         await _edit_text(job, row)
         await _drop_implied(job, row)
         if command.sentence_row:
@@ -113,6 +109,7 @@ async def fill(source: Source, template: Template, spans: Sequence[Span]) -> Fil
         tuple(job.answers),
         tuple(dict.fromkeys(job.passed_over)),
         job.differences,
+        job.instead if len(rows) == 1 else None,
     )
 
 

@@ -2,35 +2,31 @@
 
 import re
 from collections.abc import Sequence
+from dataclasses import replace
 from itertools import pairwise
 from operator import eq
 
 from bot.arguments.all_assignments import ALL
-from bot.arguments.exams import exams_with_admission
-from bot.arguments.goals import PASS
-from bot.client import Comment, JoinRequest
 from bot.core.command import Command
 from bot.core.declarations.args import Arg
 from bot.core.declarations.meanings import Sort
 from bot.core.errors import unless_failed
 from bot.core.messages import Role
 from bot.understanding.intents import Template
-from bot.understanding.tags import EXCEPT, GENERAL_TAGS, Span
+from bot.understanding.tags import GENERAL_TAGS, Span
 from bot.understanding.unused import COMMON_INTENTS
 from bot.understanding.values.catalog import ITEMS_READ
 from bot.understanding.values.items import assignment_items, has_title_word, titled
 from bot.understanding.values.probes import Probe
 from bot.understanding.values.readers import meaning_of
 from bot.understanding.values.slot import Job, Row, Slot, Source
-from bot.understanding.wording import everyday_words, frequent_words
-from documents.language.name_search import Fit, called
+from bot.understanding.wording import everyday_words
 from documents.language.names import Form, Name, Spelling, name_assignments
-from documents.language.names_nouns import GENERAL, KINDS, NOUNS, PLURALS, QUIZZES, WORK
-from documents.language.words import NEGATIONS, folded, split, words_of
+from documents.language.names_nouns import NOUNS, PLURALS
+from documents.language.words import folded, split, words_of
 
 WORDS_MAX = 200
-_ALL = words_of("all every everything alle alles")
-_ADMISSION = words_of("admitted admission zugelassen zulassung")
+ALL_WORDS = words_of("all every everything alle alles")
 _SPELLING = Spelling(lambda word: everyday_words()[word] >= COMMON_INTENTS, eq)
 
 
@@ -44,7 +40,7 @@ def _assignment_arg(command: Command) -> Arg | None:
     return None
 
 
-def _names(source: Source, spans: Sequence[Span]) -> list[Name]:
+def assignment_names(source: Source, spans: Sequence[Span]) -> list[Name]:
     text = source.free_text(spans)
     return name_assignments(text, split(text)[:WORDS_MAX], assignment_items(source), _SPELLING)
 
@@ -52,7 +48,7 @@ def _names(source: Source, spans: Sequence[Span]) -> list[Name]:
 def assignments_named_in(source: Source) -> set[str]:
     """The ids that the message names by their title or number."""
     forms = {Form.ID, Form.NUMBER, Form.TITLE}
-    found = {each for name in _names(source, ()) if name.form in forms for each in name.ids}
+    found = {each for name in assignment_names(source, ()) if name.form in forms for each in name.ids}
     pairs = (f"{one.text} {other.text}" for one, other in pairwise(split(source.text)) if other.text in NOUNS)
     return found or {each for pair in pairs if has_title_word(source, pair) for each in titled(source, pair)}
 
@@ -66,8 +62,8 @@ def named_assignment(source: Source, template: Template, spans: Sequence[Span]) 
     if any(span.slot == arg.name or span.part in {"assignment", "position"} for span in spans):
         return []
     forms = {Form.ID, Form.NUMBER, Form.NEAREST, Form.TITLE, Form.KIND}
-    names = _names(source, spans)
-    said = [word for word in split(source.free_text(spans)) if word.text in _ALL]
+    names = assignment_names(source, spans)
+    said = [word for word in split(source.free_text(spans)) if word.text in ALL_WORDS]
     if said and not (names or spans) and arg.takes(ALL):  # "zeros for all missing work"
         return [Span(f"{arg.name}=all", said[0].start, said[0].end)]
     ids = {each for name in names for each in name.ids}
@@ -104,7 +100,8 @@ async def shown_assignment(job: Job) -> Row:
     if source.chat.role is Role.STUDENT or not said or arg.name in said:
         return {}
     if any(
-        shown[0] not in name.ids for name in _names(source, [span for span in job.spans if span.arg in said])
+        shown[0] not in name.ids
+        for name in assignment_names(source, [span for span in job.spans if span.arg in said])
     ):
         return {}
     first_words = (word.text for word in split(source.free_text(job.spans))[:1])
@@ -113,90 +110,6 @@ async def shown_assignment(job: Job) -> Row:
     refers_back = any(span.fixed == "that" for span in job.spans)
     fits = refers_back or shown[0] in await Slot(job, arg, meaning_of(arg), (), {}).choices()
     return {arg.name: shown[0]} if fits else {}
-
-
-async def commented_assignment(job: Job) -> Row:
-    """The only assignment that has the grader's comment which the request names."""
-    source, arg = job.source, _assignment_arg(job.command)
-    if arg is None or source.words or any(span.arg == arg.name for span in job.spans):
-        return {}
-    tagged = ((span, job.command.arg(span.tag)) for span in job.spans)
-    named = next((span for span, own in tagged if own and meaning_of(own).letters == "C"), None)
-    if named is None:
-        return {}
-    texts = {each: each.text for each in await unless_failed(source.chat.lms.get_all(Comment)) or ()}
-    found = {each.assignment_id for each in called(source.typed(named), texts, Fit.BEGINNING)}
-    return {arg.name: found.pop()} if len(found) == 1 else {}
-
-
-async def add_exam(job: Job, row: Row) -> None:
-    """ "Who is not admitted?" is about the only exam with an admission. Other conditions would change their
-    meaning with an assignment."""
-    if not (job.command.arg("minimums") and job.command.arg("assignment")):
-        return
-    for span in job.spans:
-        said = {word.text for word in split(job.source.typed(span))}
-        if span.arg not in {"minimums", "state"} or not said & _ADMISSION:
-            continue
-        if span.arg == "state":  # the tagger can take "not admitted" for "not submitted"
-            row.pop("state", None)
-            row["minimums"] = "unmet" if said & NEGATIONS else "met"
-        exams = await exams_with_admission(job.source.chat)
-        if len(exams) == 1 and row.keys() - {"section"} == {"minimums"} and not job.unused:
-            row["assignment"] = exams[0]
-
-
-def add_course_result(job: Job, row: Row) -> None:
-    """Failing the course is more than a low total: a minimum or a final grade can decide it."""
-    if not job.command.arg("passed"):
-        return
-    for span in job.spans:
-        is_total = span.arg.startswith("total") or "assignment" not in row
-        if (span.part, span.fixed) == ("word", PASS) and span.arg in row and is_total:
-            del row[span.arg]
-            row["passed"] = "no" if span.arg in {"below", "totalbelow", "atmost"} else "yes"
-
-
-async def add_admission(job: Job, row: Row) -> None:
-    """Beside an exam that has an admission, "admitted" is a condition even without a tag."""
-    if not job.command.arg("minimums") or "minimums" in row or "assignment" not in row:
-        return
-    words = {word.text for word in split(job.source.free_text(job.spans))}
-    if words & _ADMISSION and row["assignment"] in await exams_with_admission(job.source.chat):
-        row["minimums"] = "unmet" if words & NEGATIONS else "met"
-
-
-def add_latest_work(job: Job, row: Row) -> None:
-    """ "Did my homework arrive?" is about the student's latest work, unless it may name other work."""
-    source = job.source
-    if not (job.command.arg("latest") and row.keys() == {"about"} and source.chat.role is Role.STUDENT):
-        return
-    words = {word.text for word in split(source.free_text(()))}
-    nouns = words & NOUNS
-    is_vague = all(noun in QUIZZES or (noun in WORK and KINDS[noun] in GENERAL) for noun in nouns)
-    if not is_vague or words & _ALL or any(name.form is not Form.KIND for name in _names(source, ())):
-        return
-    if all(span.fixed == "that" or source.typed(span).lower() in nouns for span in job.spans):
-        row["latest"] = "quiz" if nouns & QUIZZES else "homework" if nouns else "any"
-        job.failed.difference_update(job.spans)
-
-
-async def named_applicant(source: Source, command: Command, spans: Sequence[Span]) -> list[Span]:
-    """A span for the name in a request to join. Without it, "approve ken" would be about all requests."""
-    arg = next((arg for arg in command.args if arg.is_word and meaning_of(arg).letters == "J"), None)
-    if arg is None or arg.required or source.words or any(span.arg in {arg.name, EXCEPT} for span in spans):
-        return []
-    requests = await unless_failed(source.chat.lms.get_all(JoinRequest)) or ()
-    names = {word.text for each in requests for word in split(each.name or each.introduction)}
-    names -= frequent_words()
-    words = split(source.free_text(spans))[:WORDS_MAX]
-    if any(word.text in NEGATIONS for word in words):
-        return []
-    found: list[Span] = []
-    for word in (word for word in words if word.text in names and word.text.isalpha()):
-        goes_on = found and source.text[found[-1].end : word.start].isspace()
-        found.append(Span(f"{arg.name}.student", found.pop().start if goes_on else word.start, word.end))
-    return found
 
 
 async def named_asker(source: Source, command: Command, spans: Sequence[Span]) -> list[Span]:
@@ -211,3 +124,14 @@ async def named_asker(source: Source, command: Command, spans: Sequence[Span]) -
     free = source.free_text(spans)
     found = [each for name in names if (each := re.search(re.escape(name), free, re.IGNORECASE))]
     return [Span(f"{arg.name}.student", *found[0].span())] if len(found) == 1 else []
+
+
+def as_whole_kind(probe: Probe, span: Span) -> Span:
+    """For staff, "the labs" are all labs, and not the one that was shown last."""
+    arg, source = probe.command.arg(span.tag), probe.source
+    if not (arg and arg.required) or probe.command.aside or source.chat.role is Role.STUDENT:
+        return span
+    is_plural = probe.sort(span) is Sort.ITEM and folded(source.typed(span)) in PLURALS
+    has_numbers = re.match(r"\W*\w?\d", source.text[span.end :])  # "labs 1 and 2"
+    is_whole = is_plural and not has_numbers and len(probe.values(span)) > 1
+    return replace(span, tag=f"{span.tag}=all") if is_whole else span

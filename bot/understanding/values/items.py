@@ -12,14 +12,12 @@ from bot.arguments.weeks import week_named, week_of
 from bot.client import Material, Submission
 from bot.core.dates import elapsed
 from bot.core.declarations.understanding import Suitability
-from bot.core.i18n import _
 from bot.core.messages import Role
-from bot.core.phrases import shorten
 from bot.understanding.tags import EXCEPT, REFERENCES, Span
 from bot.understanding.values import names
 from bot.understanding.values.catalog import NEWEST, TEXT_CHARACTERS_COMPARED, Entry, entries
 from bot.understanding.values.dates import days_meant
-from bot.understanding.values.number_words import read_position
+from bot.understanding.values.number_words import read_position, start_of_all
 from bot.understanding.values.people import full_names, people_in, without_excluded
 from bot.understanding.values.slot import Slot, Source, records
 from bot.understanding.values.weeks import week_number
@@ -27,15 +25,13 @@ from documents.language.name_search import called
 from documents.language.names import Item, ids_meant, is_of_kind
 from documents.language.names_nouns import GENERAL, KINDS, NOUNS, PLURALS
 from documents.language.person_names import people_like
-from documents.language.words import content_words, folded, split
+from documents.language.words import content_words, folded, split, stem
 
 DESCRIPTIONS = ("student", "assignment", "material", "topic", "date", "week", "kind", "register", "section")
 
 
 async def read_items(slot: Slot) -> list[str]:
     letters = slot.meaning.letters
-    if letters == "J" and not slot.arg.required and slot.job.tagged(EXCEPT):
-        return _refuse_partial_approval(slot)
     has_id = any(arguments.is_item_id(arguments.plain_id(slot.typed(span)), "S") for span in slot.spans)
     describes_work = slot.has("student") or (slot.has("assignment") and _names_work(slot))
     if "S" in letters and describes_work and not has_id:
@@ -43,10 +39,6 @@ async def read_items(slot: Slot) -> list[str]:
     spans = slot.take("", "position", *DESCRIPTIONS)
     if not spans:
         return await _without_excluded(slot, [slot.earlier]) if slot.earlier else []
-    if (ids := _as_by_tutor(slot, spans)) is not None:
-        if not ids:
-            slot.give_up(spans)
-        return ids if len(ids := await _narrowed(slot, ids)) == 1 else slot.unclear()
     if not slot.arg.required and all(span.part == "register" for span in spans):
         registers = {entry.text for entry in await entries(slot, letters)}
         return [slot.earlier] if len(registers) < 2 else slot.give_up()  # "the lectures" are not one meeting
@@ -60,35 +52,6 @@ async def read_items(slot: Slot) -> list[str]:
             slot.give_up(group)
         found += own
     return await _without_excluded(slot, found)
-
-
-def _refuse_partial_approval(slot: Slot) -> list[str]:
-    """/approve takes one request or all. A row for each of the others would be a reply for each."""
-    slot.job.refusal = _(
-        "I cannot leave out “{words}” when I approve all requests, so nothing has changed. Reject those "
-        "requests first, or approve the others one at a time.",
-        words=shorten(", ".join(map(slot.typed, slot.job.tagged(EXCEPT)))),
-    )
-    return slot.give_up()
-
-
-def _as_by_tutor(slot: Slot, spans: Sequence[Span]) -> list[str] | None:
-    """The tutor also says when work is due, and must mean the same assignment."""
-    source = slot.job.source
-    if slot.job.command.name != "assignments" or slot.chat.role is not Role.STUDENT or slot.earlier:
-        return None
-    if any(span.part or span.fixed not in {"", "latest", "next"} for span in spans):
-        return None
-    if re.search(r"[,&]| (?:and|or|und|oder) ", source.text):  # it may have several names
-        return None
-    ids = names.named_as_by_tutor(source.text, assignment_items(source))
-    return None if ids == [] and all(_is_named_by_group(source, slot.typed(span)) for span in spans) else ids
-
-
-def _is_named_by_group(source: Source, typed: str) -> bool:
-    """ "The counter project" is in the group Projects, although its title has no such noun."""
-    groups = (each.rules.group for each in source.course.assignments if [each.id] == titled(source, typed))
-    return has_title_word(source, typed) and bool(_kinds_in(typed) & _kinds_in(" ".join(groups)))
 
 
 def _names_work(slot: Slot) -> bool:
@@ -108,13 +71,14 @@ async def _described(slot: Slot) -> list[str]:
     # References come last, because "the latest" is the latest of those that fit.
     for span in sorted(slot.spans, key=lambda span: span.part not in DESCRIPTIONS):
         ids = await _fitting(slot, span, [entry for entry in found if entry.id in ids])
-    if is_all:
+    is_series = slot.arg.required and len(ids) > 1 and not first.part and not first.fixed
+    if is_all or (is_series and start_of_all(slot.job.source.text, first.start) is not None):
         offered = await slot.choices() if slot.arg.choices else ids
         return [each for each in ids if each in offered] or slot.give_up()
     if all(span.part == "assignment" for span in slot.spans):
         # An assignment stands for its submissions, also if the command has nothing to do for it.
         ids = [each for each in ids if each.startswith("A")] or ids
-    if len(ids := await _narrowed(slot, ids)) == 1:
+    if len(ids := await narrowed(slot, ids)) == 1:
         return ids
     said = [
         span for span in slot.spans if not span.fixed and span.part in {"", "material", "assignment", "topic"}
@@ -134,25 +98,29 @@ async def _described(slot: Slot) -> list[str]:
 
 async def _plain_word(slot: Slot, span: Span) -> str | None:
     """The value, if it needs no list. An unknown id counts: the command then says so."""
-    is_limited = slot.job.tagged(EXCEPT) or _kinds_in(slot.typed(span)) - GENERAL
+    is_limited = slot.job.tagged(EXCEPT) or kinds_in(slot.typed(span)) - GENERAL
     if span.fixed == "all" and not (is_limited or (slot.arg.required and _series(slot, span))):
         return next(filter(slot.arg.takes, (ALL, "all")), None if slot.arg.required else "")
     if span.fixed:
         return None if span.part or span.fixed in REFERENCES else span.fixed
     typed = slot.typed(span)
     if arguments.is_item_id(arguments.plain_id(typed), slot.meaning.letters):
-        ids = await _narrowed(slot, titled(slot.job.source, typed, slot.meaning.letters))
+        ids = await narrowed(slot, titled(slot.job.source, typed, slot.meaning.letters))
         return id_or_title_start(arguments.plain_id(typed), ids)
     if slot.arg.takes("any words"):
         if span.part == "week" or week_named(typed) is not None:
             return (
                 await _search_words(replace(slot, spans=[replace(span, tag=f"{span.arg}.week")]), [span])
             )[0]
-        is_search = slot.job.command.name == "materials"  # it shows the page that has the topic
-        if span.part == "topic" and "M" in slot.meaning.letters and not is_search:
+        if span.part == "topic" and "M" in slot.meaning.letters and not _is_search(slot):
             found = await slot.chat.lms.get_all(Material, words=typed, limit=2)
             return found[0].id if len(found) == 1 else None
     return None
+
+
+def _is_search(slot: Slot) -> bool:
+    """A search finds the page that has a topic, so the topic need not be narrowed to a title."""
+    return slot.job.command.aside and slot.meaning.letters == "M"
 
 
 async def _search_words(slot: Slot, said: Sequence[Span]) -> list[str]:
@@ -172,7 +140,7 @@ def _material_for_week(slot: Slot, week: int | None) -> list[str]:
     return found if len(found) == 1 else []
 
 
-async def _narrowed(slot: Slot, ids: list[str]) -> list[str]:
+async def narrowed(slot: Slot, ids: list[str]) -> list[str]:
     """Of several, those that the command can act on, then those for which it makes sense now, and only then
     the one that the conversation is about."""
     if len(ids) < 2:
@@ -210,8 +178,7 @@ async def _fitting(slot: Slot, span: Span, found: Sequence[Entry]) -> list[str]:
                 typed, unbound
             )
         case "topic" | "register":
-            is_search = slot.job.command.name == "materials"  # half of the words in a title are not enough
-            ids = names.names_like(typed, texts) if is_search else names.texts_about(typed, texts)
+            ids = names.names_like(typed, texts) if _is_search(slot) else names.texts_about(typed, texts)
             if not ids and span.part == "register" and slot.has("", "date"):  # the day may be enough
                 slot.give_up([span])
                 ids = list(texts)
@@ -239,11 +206,11 @@ async def _fitting(slot: Slot, span: Span, found: Sequence[Entry]) -> list[str]:
 
 
 def _nearest(slot: Slot, span: Span) -> Sequence[str]:
-    """What the tutor names for "when is the last quiz?". Other lists take only its doubt."""
+    """If "the last quiz" can mean several, a list shows them all."""
     if not slot.job.command.aside or span.fixed not in {"", "latest", "next"}:
         return ()
     ids = names.nearest_at_end(slot.job.source.text[: span.end], assignment_items(slot.job.source))
-    return ids if len(ids) > 1 or slot.job.command.name == "assignments" else ()
+    return ids if len(ids) > 1 else ()
 
 
 def _with_noun(slot: Slot, span: Span) -> str:
@@ -324,17 +291,25 @@ async def assignments_in(slot: Slot, span: Span) -> list[str]:
     return titled(slot.job.source, _with_noun(slot, span))
 
 
-def _kinds_in(typed: str) -> set[str]:
+def kinds_in(typed: str) -> set[str]:
     return {KINDS[word.text] for word in split(typed) if word.text in NOUNS}
 
 
 def _series(slot: Slot, span: Span) -> list[str]:
-    return names.series_like(slot.typed(span), {each.id: each.title for each in slot.course.assignments})
+    """ "All homeworks" are those that have this word in their titles, if several do."""
+    titles = {each.id: each.title for each in slot.course.assignments}
+    nouns = {*map(stem, content_words(slot.typed(span))[-1:])} - {"assignment"}
+    named_so = [
+        each for each, title in titles.items() if not nouns.isdisjoint(map(stem, content_words(title)))
+    ]
+    return (
+        named_so if span.fixed == "all" and len(named_so) > 1 else names.series_like(slot.typed(span), titles)
+    )
 
 
 async def _referred(slot: Slot, span: Span, found: Sequence[Entry]) -> list[str]:
     """A noun in the span narrows the reference: "the other lab", "all quizzes"."""
-    kinds = _kinds_in(slot.typed(span))
+    kinds = kinds_in(slot.typed(span))
     if span.fixed != "next" and folded(slot.typed(span)) not in PLURALS:  # "assignments" are no quizzes
         kinds.discard("assignment")
     others = {

@@ -6,7 +6,7 @@ from functools import cache
 from itertools import pairwise, takewhile
 
 from bot.understanding.text_orders import Orders, begins_text, last_order_words, orders_of, words_in
-from bot.understanding.wording import is_known, trained_wording
+from bot.understanding.wording import is_known, is_order_of, trained_wording
 from documents.language.name_order import PARTICLES
 from documents.language.words import NEGATIONS, Word, split, words_of
 
@@ -85,6 +85,9 @@ def start_of_text(command: str, gap: str, *, follows_value: bool, corrects: bool
     next words.
     """
     orders = orders_of(command)
+    is_sentence = gap.rstrip().endswith((".", "!", "?")) and not (follows_value or corrects)
+    if is_sentence and not is_order_of(command, re.split(r"[.!?] ", gap.strip())[-1]):
+        return 0  # "Good luck to all of you!" only has words of an order
     ends = _possible_ends(orders, gap, follows_value=follows_value, corrects=corrects)
     places = pairwise([*ends, len(gap)])
     found = next((start for start, end in places if not _is_accounted_for(orders, gap, start, end)), len(gap))

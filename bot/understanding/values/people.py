@@ -9,7 +9,7 @@ from bot.arguments.sections import ALL, SECTION, chosen_sections
 from bot.arguments.selection import CONDITIONS, meeting_all, parsed_conditions, selection_of
 from bot.chat import Chat
 from bot.core.bad_values import BadValue
-from bot.core.errors import BadArgument, unless_failed
+from bot.core.errors import BadArgument
 from bot.core.messages import Role
 from bot.understanding.tags import EXCEPT, OLD, REFERENCES, Span
 from bot.understanding.values import names
@@ -186,10 +186,10 @@ async def _selected(slot: Slot, conditions: Sequence[Span]) -> list[str]:
         return []
     if any(row.keys() != {"assignment"} for row in rows):  # an assignment alone leaves out nobody
         slot.job.taken.update(conditions)
-    return await _meeting(slot.chat, rows, int(counts[0] or 0) if counts else None)
+    return await students_meeting(slot.chat, rows, int(counts[0] or 0) if counts else None)
 
 
-async def _meeting(chat: Chat, rows: Sequence[Mapping[str, str]], count: int | None) -> list[str]:
+async def students_meeting(chat: Chat, rows: Sequence[Mapping[str, str]], count: int | None) -> list[str]:
     """For each row of conditions, the first students who meet them. Nobody if one is invalid."""
     found: list[str] = []
     for row in rows:
@@ -218,36 +218,6 @@ def keep_in_one_list(job: Job, row: Row) -> None:
             del row[name]
         elif not moved.isdisjoint(lists[name]):
             row[name] = ", ".join(person for person in lists[name] if person not in moved)
-
-
-async def keep_top(job: Job, row: Row) -> None:
-    """A list has no length, so "the top three" become its names. "And in Lab B?" chooses them anew."""
-    if "sort" not in row or not job.command.arg("names"):
-        return
-
-    async def top(conditions: Mapping[str, str], count: int) -> str:
-        return ", ".join(await unless_failed(_meeting(job.source.chat, [conditions], count)) or ())
-
-    earlier, count = job.source.words, 0
-    spans = [span for span in job.spans if span.tag == TOP][:1]
-    is_other_list = spans or any(
-        row.get(name) != earlier.get(name) for name in ("assignment", "section", "sort")
-    )
-    if (
-        is_other_list
-        and "sort" in earlier
-        and (listed := earlier.get("names"))
-        and listed == row.get("names")
-    ):
-        usernames = listed.replace(",", " ").split()
-        if ", ".join(usernames) == await top({**earlier, "names": ""}, len(usernames)):
-            count = len(usernames)
-            del row["names"]
-    if spans:
-        count = int(read_number(job.source.typed(spans[0])) or 0)
-    if count and (listed := await top(row, count)):
-        row["names"] = listed
-        job.taken.update(spans)
 
 
 async def read_search(slot: Slot) -> list[str]:

@@ -1,6 +1,7 @@
 """Chooses the reader of an argument from its declaration."""
 
 from collections.abc import Mapping
+from dataclasses import replace
 
 from bot.core.declarations.args import Arg
 from bot.core.declarations.inputs import Kind
@@ -67,7 +68,8 @@ TARGETS = (Sort.ITEM, Sort.WEEK, Sort.PEOPLE, Sort.SECTION)
 
 
 def reader_of(meaning: Meaning) -> Reader:
-    return meaning.reader or READERS[meaning.sort]
+    own = meaning.reader or READERS[meaning.sort]
+    return own if own.parts or meaning.sort not in READERS else replace(READERS[meaning.sort], read=own.read)
 
 
 def reads(reader: Reader, span: Span) -> bool:

@@ -7,6 +7,7 @@ from dataclasses import replace
 from bot.core.declarations.meanings import Sort
 from bot.understanding.tags import Span
 from bot.understanding.values.loose_dates import LooseDate
+from bot.understanding.values.number_words import start_of_all
 from bot.understanding.values.probes import NAMES, Probe
 from bot.understanding.values.slot import Job
 from documents.language.words import NEGATIONS, split
@@ -25,7 +26,7 @@ def without_strays(job: Job, clause: Sequence[Span]) -> list[Span]:
             recent = job.source.recent
             if probe.sort(name) is Sort.ITEM or probe.values(name).issuperset(recent.people):
                 job.taken.add(span)
-        elif span.fixed == "that" and any(_is_all_of(probe, span, other) for other in clause):
+        elif any(_is_part_of(probe, span, other) for other in clause):
             job.taken.add(span)
         elif not any(_gives_way(probe, span, other) for other in others):
             kept.append(span)
@@ -41,15 +42,14 @@ def _antecedent(probe: Probe, pronoun: Span, others: Sequence[Span]) -> Span | N
     return before[-1] if re.search(r"\w.*[,.;:]|[.;:]", between) or len(between.split()) > 3 else None
 
 
-def _is_all_of(probe: Probe, pronoun: Span, other: Span) -> bool:
-    """ "Them all" is one value, and not two."""
-    (_start, end), (start, _end) = sorted([(pronoun.start, pronoun.end), (other.start, other.end)])
-    is_beside = probe.source.text[end:start].strip() in {"", "of"}
-    return (
-        other.tag == f"{pronoun.slot}=all"
-        and is_beside
-        and probe.sort(replace(pronoun, tag=pronoun.slot)) is Sort.ITEM
-    )
+def _is_part_of(probe: Probe, word: Span, other: Span) -> bool:
+    """ "Them all" and "all problem sets" are one value each, and not two."""
+    if not word.fixed or word.slot != other.slot or probe.sort(replace(word, tag=word.slot)) is not Sort.ITEM:
+        return False
+    if word.fixed == "all":
+        return other.fixed != "that" and start_of_all(probe.source.text, other.start) == word.start
+    (_start, end), (start, _end) = sorted([(word.start, word.end), (other.start, other.end)])
+    return (word.fixed, other.fixed) == ("that", "all") and probe.source.text[end:start].strip() in {"", "of"}
 
 
 def _gives_way(probe: Probe, span: Span, other: Span) -> bool:

@@ -12,10 +12,10 @@ from bot.core.declarations.inputs import Kind
 from bot.core.declarations.meanings import Sort
 from bot.core.messages import Role
 from bot.understanding.course_words import NameKind
-from bot.understanding.tags import NEW, OLD, UNUSED, Span
-from bot.understanding.text_orders import begins_text, goes_on_with_text, orders_of, words_in
+from bot.understanding.tags import NEW, OLD, Span
+from bot.understanding.text_orders import goes_on_with_text, orders_of, words_in
 from bot.understanding.unused import WORDS_MAX
-from bot.understanding.values.orders import goes_on_with_order, start_of_text
+from bot.understanding.values.orders import start_of_text
 from bot.understanding.values.probes import Probe, is_in_title
 from bot.understanding.wording import everyday_words, frequent_words, is_order_of, polite_words
 from documents.language.names_nouns import NOUNS
@@ -74,7 +74,7 @@ def _with_first_words(probe: Probe, spans: Sequence[Span]) -> list[Span]:
     source = probe.source
     place = source.place or range(len(source.text))
     found: list[Span] = []
-    for span in _with_unused_starts(probe, spans):
+    for span in spans:
         is_quotation = _FINAL_QUOTATION.fullmatch(source.text, max(span.start - 1, 0), place.stop)
         if not _is_long_text(probe, span) or is_quotation or (found and found[-1].tag == span.tag):
             found.append(span)
@@ -90,26 +90,6 @@ def _with_first_words(probe: Probe, spans: Sequence[Span]) -> list[Span]:
                 probe.command.name, gap, follows_value=bool(found), corrects=bool(source.words)
             )
             found.append(replace(span, start=start))
-    return found
-
-
-def _with_unused_starts(probe: Probe, spans: Sequence[Span]) -> list[Span]:
-    """Unused words belong to the text that follows in their clause, if they begin like a text: "the email" in
-    "the email saying that we meet"."""
-    found, message = list(spans[:1]), probe.source.text
-    for before, span in pairwise(spans):
-        is_start = before.tag == UNUSED and any(
-            begins_text(word) and not goes_on_with_order(message[: before.start], word)
-            for word in words_in(probe.source.typed(before))[:1]
-        )
-        if (
-            is_start
-            and _is_long_text(probe, span)
-            and re.fullmatch(r"[\w ]*", message[before.end : span.start])
-        ):
-            found[-1] = replace(span, start=before.start)
-        else:
-            found.append(span)
     return found
 
 

@@ -1,6 +1,7 @@
 """Texts, which stay as they were typed, and short words that a parser checks."""
 
 import re
+from collections.abc import Sequence
 from dataclasses import replace
 
 from bot.core.date_reader import WEEKDAYS
@@ -95,6 +96,7 @@ async def _present_text(slot: Slot) -> str:
 async def edited_text(slot: Slot) -> str:
     """The text with the `new` words in the place of the `old` ones. Empty if that place is not certain."""
     olds, news = ([_unquoted(slot.typed(span)) for span in slot.job.tagged(tag)] for tag in (OLD, NEW))
+    news = news if olds else [part for new in news for part in _day_and_time(new)]
     text = await _present_text(slot)
     if not text and slot.meaning.sort is Sort.TEXT and slot.meaning.separator and len(olds) == 1 >= len(news):
         return slot.meaning.separator.join((olds[0], "".join(news))).strip()
@@ -107,6 +109,13 @@ async def edited_text(slot: Slot) -> str:
             return ""
         text = new.join(pieces)
     return text.strip()
+
+
+def _day_and_time(new: str) -> Sequence[str]:
+    """In "I meant Thursday at 2pm", each replaces its like in the text."""
+    time, day = _SHAPES
+    found = re.fullmatch(rf"({day}),? (?:at |um )?({time})", new, re.IGNORECASE)
+    return found.groups() if found else [new]
 
 
 def _shape_of(new: str) -> str:
