@@ -4,9 +4,9 @@ from collections.abc import Mapping
 from dataclasses import replace
 
 from bot.core.command import Command
-from bot.core.dialogs.form_rows import sent_word
 from bot.core.dialogs.forms import Form, Stage
 from bot.core.parsing.parser import call_with
+from bot.core.turn.form_rows import sent_word
 from bot.state.history import Json, Message
 
 _OF_A_DIALOG = frozenset({Stage.ASKING.value, Stage.CHECKING.value})

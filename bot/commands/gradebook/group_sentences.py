@@ -9,8 +9,8 @@ from itertools import groupby
 from bot.arguments.grade_groups import group_rows
 from bot.arguments.titles import items_called
 from bot.core.declarations.meanings import Meaning, Reader, Sort
-from bot.core.dialogs import form_rows
 from bot.core.i18n import _
+from bot.core.turn import form_rows
 from documents.language.name_search import Fit
 lazy from bot.understanding.tags import EXCEPT, Span
 lazy from bot.understanding.values.items import assignments_in, titled

@@ -9,7 +9,7 @@ from bot.arguments.total_rules import Names
 from bot.client import Replaced
 from bot.commands.gradebook.group_sentences import add_groups, groups_in, groups_word
 from bot.core.declarations.meanings import Meaning, Reader, Sort
-from bot.core.dialogs import form_rows
+from bot.core.turn import form_rows
 lazy from bot.understanding.tags import Span
 lazy from bot.understanding.values.items import assignments_in
 lazy from bot.understanding.values.number_words import POINTS, in_figures, plain_number, read_percent

@@ -8,7 +8,7 @@ from itertools import pairwise
 from bot.arguments.letter_scales import EXAMPLE, LETTER_ROWS, STANDARD
 from bot.core.bad_values import BadValue
 from bot.core.declarations.meanings import Meaning, Reader, Sort
-from bot.core.dialogs import form_rows
+from bot.core.turn import form_rows
 lazy from bot.understanding.tags import EXCEPT, OLD, Span
 lazy from bot.understanding.values.number_words import plain_number, read_number
 lazy from bot.understanding.values.numbers import as_grade

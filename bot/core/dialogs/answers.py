@@ -11,7 +11,7 @@ from bot.core.declarations.args import Arg
 from bot.core.declarations.collecting import DraftCollector
 from bot.core.declarations.confirmation import AMEND, AMENDMENTS, AmendableConfirmation
 from bot.core.declarations.naming import UnclearName
-from bot.core.dialogs import form_rows, unknown_options
+from bot.core.dialogs import unknown_options
 from bot.core.dialogs.dialog_runner import DialogRunner
 from bot.core.drafts import draft_questions, draft_versions
 from bot.core.drafts.drafts import Drafts, without_last
@@ -32,6 +32,7 @@ from bot.core.phrases import shorten
 from bot.core.previews.effects import STAMP, digest_in
 from bot.core.sentences import joined
 from bot.core.turn import dialog_steps as steps
+from bot.core.turn import form_rows
 from bot.core.turn.conversation import ChatConversation
 
 _FILE_WANTED = N_("Please send a file.")

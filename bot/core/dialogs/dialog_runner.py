@@ -12,7 +12,7 @@ from bot.core.declarations.args import Arg
 from bot.core.declarations.confirmation import PREPARED
 from bot.core.declarations.naming import UnclearName
 from bot.core.declarations.roles import STAFF
-from bot.core.dialogs import form_rows, unknown_options
+from bot.core.dialogs import unknown_options
 from bot.core.dialogs.access import signs_in, wrong_role
 from bot.core.dialogs.asking import Asking, got_text
 from bot.core.dialogs.batches import ROWS_MAX, Batches
@@ -34,7 +34,7 @@ from bot.core.previews.score_changes import collecting_scores, with_score_change
 from bot.core.richtext import lines, plain
 from bot.core.sentences import CommandName, joined
 from bot.core.turn import dialog_steps as steps
-from bot.core.turn import repeatable
+from bot.core.turn import form_rows, repeatable
 from bot.core.turn.conversation import ChatConversation, with_term
 from bot.core.turn.dialog_dates import in_chat_zone
 from protos.shared.logs import Logger

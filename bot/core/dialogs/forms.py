@@ -27,7 +27,6 @@ from bot.core.declarations.arg_kinds import (
 )
 from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.inputs import Kind
-from bot.core.dialogs import form_rows
 from bot.core.dialogs.access import asks_secret
 from bot.core.dialogs.unused_words import unused_line
 from bot.core.errors import ListReason, LmsError
@@ -37,6 +36,7 @@ from bot.core.phrases import capitalize, shorten
 from bot.core.references import reference
 from bot.core.richtext import Block, Text, lines
 from bot.core.turn import dialog_steps as steps
+from bot.core.turn import form_rows
 from bot.core.turn.conversation import ChatConversation
 
 _AFTER_QUESTION = re.compile(r"\? (.+)")

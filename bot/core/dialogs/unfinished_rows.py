@@ -14,11 +14,11 @@ from bot.core.chat_state import Dialog
 from bot.core.command import Command
 from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.inputs import ROW_NAME, Cells, Column, Kind, Rows
-from bot.core.dialogs import form_rows
 from bot.core.errors import LmsError
 from bot.core.i18n import _
 from bot.core.references import plain_titles, reference
 from bot.core.turn import dialog_steps as steps
+from bot.core.turn import form_rows
 from bot.core.turn.conversation import ChatConversation
 
 

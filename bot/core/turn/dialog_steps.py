@@ -25,9 +25,9 @@ from bot.core.declarations.collecting import SENT_AT
 from bot.core.declarations.confirmation import AMENDMENTS, PREPARED
 from bot.core.declarations.inputs import Kind
 from bot.core.declarations.understanding import PERIOD, Reading
-from bot.core.dialogs import form_rows
 from bot.core.i18n import ngettext
 from bot.core.messages import FileRef, Incoming
+from bot.core.turn import form_rows
 
 LIFETIME_SECONDS = 600.0
 """For so long a dialog takes any line as its answer."""

@@ -11,7 +11,7 @@ from itertools import count, takewhile
 
 from bot.arguments import late_penalties
 from bot.core.declarations.inputs import Cells
-from bot.core.dialogs import form_rows
+from bot.core.turn import form_rows
 from bot.understanding.tags import Span
 from bot.understanding.values.late_rules import is_limit, is_whole_rule
 from bot.understanding.values.number_words import POINTS, in_figures, plain_number, read_number, read_period

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable
 
-from bot.core.dialogs import form_rows
+from bot.core.turn import form_rows
 from bot.understanding.tags import EXCEPT, OLD
 from bot.understanding.values.items import assignments_in
 from bot.understanding.values.names import names_like

@@ -9,7 +9,7 @@ from bot.arguments.assignment_rules import RUBRIC_ROWS, rubric, rubric_text
 from bot.arguments.grade_groups import group_rows
 from bot.arguments.letter_scales import LETTER_ROWS
 from bot.core.declarations.args import Arg
-from bot.core.dialogs.form_rows import as_typed, sent_word
+from bot.core.turn.form_rows import as_typed, sent_word
 from bot.settings.kinds import LATE_PENALTY
 from tests.bot.web.client import Json, Page, Refused, text_of
 from tests.bot.web.forms import DUE, column, form_of, with_assignment
