@@ -6,7 +6,6 @@ from typing import Any
 from bot.arguments import USERNAME, is_item_id
 from bot.chat import Chat
 from bot.client import User
-from bot.commands.grading.grade_sentences import stored_points
 from bot.core import phrases
 from bot.core.blocks import FactPair, facts
 from bot.core.chat_state import Dialog
@@ -154,9 +153,8 @@ async def plain_card(chat: Chat, dialog: Dialog, intent: Intent | None) -> Reply
             (subjects if is_subject else texts).append(quote(phrases.excerpt(word, TEXT_CHARACTERS_MAX)))
         elif not (arg.named or (has_several_lists and arg.rest)) and (arg.people or _is_item(word)):
             subjects.append(await _shown(chat, command, dialog, arg))
-        elif command.grades and arg.name == "points":
-            before = await stored_points(chat, dialog.words.get("submission", ""))
-            labelled.append((_label(arg), word if before in {"", word} else f"{before} → {word}"))
+        elif (before := await arg.replaced(chat, dialog.words)) not in {"", word}:
+            labelled.append((_label(arg), f"{before} → {word}"))
         else:
             labelled.append((_label(arg), await _shown(chat, command, dialog, arg)))
     headline = _(intent.label) if intent else phrases.capitalize(command.summary).partition(";")[0]

@@ -20,12 +20,12 @@ from bot.client import (
     RubricScore,
     Submission,
 )
-from bot.commands.grading.grade_sentences import MARKS
+from bot.commands.grading.grade_sentences import MARKS, stored_points
 from bot.commands.grading.graded_work import submission_of_work
 from bot.commands.submissions.submissions import essays_wait
 from bot.core import phrases
 from bot.core.bad_values import BadValue
-from bot.core.declarations.args import Arg, PartQuestion
+from bot.core.declarations.args import Arg, PartQuestion, Words
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _, decimal
 from bot.core.parsing.grader_words import DEDUCTION, NUMBER_IN_WORDS, leaves_points_alone
@@ -392,6 +392,9 @@ class _PointsArg(Arg):
     def takes_all(self, rest_of_line: str) -> bool:
         """In "3 off for style", the words after the number are no feedback."""
         return _is_deduction(rest_of_line) or NUMBER_IN_WORDS.match(rest_of_line) is not None
+
+    async def replaced(self, chat: Chat, words: Words) -> str:
+        return await stored_points(chat, words.get("submission", ""))
 
     @property
     def is_asked_last(self) -> bool:

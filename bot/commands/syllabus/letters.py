@@ -13,6 +13,7 @@ from bot.commands.routing import menu_button
 from bot.commands.syllabus import router
 from bot.commands.syllabus.letter_sentences import SCALE, with_whole_scale
 from bot.commands.syllabus.rule_changes import set_rules
+from bot.commands.syllabus.scale_sentences import with_one_scale
 from bot.core.bad_values import BadValue
 from bot.core.blocks import facts
 from bot.core.command import Present
@@ -129,6 +130,7 @@ async def _preview_numbers(chat: Chat, values: ScaleArgs) -> Reply | None:
     confirm=Confirmation(
         _preview_numbers, when=N_("Asks for confirmation before it changes the definition.")
     ),
+    sentence_tags=with_one_scale,
 )
 async def number_grades(chat: Chat, values: ScaleArgs) -> Reply:
     if not NUMBERS.table.given(values):

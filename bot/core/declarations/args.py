@@ -184,6 +184,10 @@ class Arg:
         if self.check is not None:
             await self.check(chat, values()[self.name])
 
+    async def replaced(self, chat: AnyChat, words: Words) -> str:
+        """Returns the stored value that the card of a sentence shows before the new one."""
+        return ""
+
     # Its field
 
     @property

@@ -29,7 +29,6 @@ from documents.language.words import folded
 SPANS_MAX = 40
 """With more, only punctuation is removed, because each attempt compares all names of the course."""
 WORDS_ADDED_MAX = 4
-SCALE_WORDS_ADDED_MAX = 12
 _SEPARATOR = re.compile(r"[,;]? (?:and|und|&) |[,;] ")
 _CHOICE_SEPARATOR = re.compile(r", (?:(?:and|or|und|oder) )?")
 _REST_OF_DATE = re.compile(r" from (?:next |this )?(?P<day>\w+)\b(?! to )|(?: [A-Z]\w+){1,2} time\b")
@@ -38,7 +37,7 @@ _QUOTES = '"“”„'
 
 def with_fitted_edges(source: Source, command: Command, spans: Sequence[Span]) -> list[Span]:
     probe = Probe(source, command)
-    spans = _with_one_scale(probe, with_whole_quotations(probe, spans))
+    spans = with_whole_quotations(probe, spans)
     trimmed = (_trimmed(probe, span) for span in spans)
     found = [span for span in trimmed if span.start < span.end]
     if len(found) > SPANS_MAX:
@@ -69,25 +68,6 @@ def _trimmed(probe: Probe, span: Span) -> Span:
     start = span.start + typed.index(words)
     has_sign = sort is Sort.MARKS and not span.part and probe.source.text[:start].endswith(" -")
     return replace(span, start=start - has_sign, end=start + len(words))
-
-
-def _with_one_scale(probe: Probe, spans: Sequence[Span]) -> list[Span]:
-    """Joins the pieces of a scale, and adds as many of the words around them as its parser reads."""
-    pieces = [span for span in spans if probe.sort(span) is Sort.SCALE and not (span.fixed or span.part)]
-    if not pieces or (arg := probe.command.arg(pieces[0].arg)) is None:
-        return list(spans)
-    start, end = min(span.start for span in pieces), max(span.end for span in pieces)
-    words = list(re.finditer(r"[^\s|]+", probe.source.free_text(())))
-    starts = [word.start() for word in words if word.start() < start][-SCALE_WORDS_ADDED_MAX:]
-    ends = [word.end() for word in words if word.end() > end][:SCALE_WORDS_ADDED_MAX]
-    wider = [replace(pieces[0], start=one, end=other) for one in (*starts, start) for other in (end, *ends)]
-    whole = max(
-        (span for span in wider if arg.takes(probe.source.typed(span).rstrip("!?"))),
-        key=lambda span: span.end - span.start,
-        default=replace(pieces[0], start=start, end=end),
-    )
-    others = [span for span in spans if span.end <= whole.start or whole.end <= span.start]
-    return sorted([*others, whole], key=lambda span: span.start)
 
 
 def _with_whole_dates(probe: Probe, spans: list[Span]) -> list[Span]:
