@@ -17,7 +17,7 @@ from bot.core.declarations.args import Arg, Declared, Words
 from bot.core.declarations.collecting import DraftCollector
 from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.listeners import Listener, RecipientName, Subject
-from bot.core.declarations.understanding import Addressee, Suitability
+from bot.core.declarations.understanding import Addressee, Reading, Suitability
 from bot.core.i18n import LazyText
 from bot.core.messages import (
     Button,
@@ -82,6 +82,8 @@ class Options(TypedDict, total=False):
     sentence_tags: Callable[[Probe, list[Span]], Awaitable[list[Span]]]
     sentence_row: Callable[[Job, dict[str, str]], Awaitable[None]]
     sentence_fit: Callable[[Chat, Words, Sequence[Assignment]], Awaitable[Suitability]]
+    sentence_claim: Callable[[Any, Any], Awaitable[Reading | None]]  # `Message` would load NumPy
+    shows_own_record: bool
     writes_to: Addressee
     only_shows: Callable[[Chat, Declared], bool]
     sentence_card: Callable[[Chat, Declared], Awaitable[Reply | None]]

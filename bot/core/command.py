@@ -11,7 +11,7 @@ from bot.core.declarations.confirmation import ALWAYS, AmendableConfirmation, Co
 from bot.core.declarations.inputs import Rows
 from bot.core.declarations.listeners import AnswerListener, Listener, RecipientName, Subject
 from bot.core.declarations.running_chat import AnyChat
-from bot.core.declarations.understanding import Addressee, Suitability
+from bot.core.declarations.understanding import Addressee, Reading, Suitability
 from bot.core.i18n import LazyText
 from bot.core.messages import Reply, Role, StreamedReply
 
@@ -86,6 +86,10 @@ class Command:
     """Gets the `Job` and each row of words that was read. It can change the row, or refuse the job."""
     sentence_fit: Callable[[Any, Words, Any], Awaitable[Suitability]] | None = None
     """Gets the chat, the words, and the assignments among them."""
+    sentence_claim: Callable[[Any, Any], Awaitable[Reading | None]] | None = None
+    """Gets the `Message` and the `Guess` of every request. Returns a reading if the tagger must be wrong."""
+    shows_own_record: bool = False
+    """It shows students their own work, grades or news. A question about these is seldom for the tutor."""
     writes_to: Addressee = Addressee.NOBODY
     """Words about these people are only suggested as its text: "tell Ada that she has to come"."""
     only_shows: Callable[[Any, Declared], bool] | None = None

@@ -1,6 +1,7 @@
 """What the tagger makes of a request, and whether that is sure enough to start a command."""
 
-from dataclasses import dataclass
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
 
 from bot.understanding.intents import NONE, QUESTION, Intent, family, intents
 from bot.understanding.tags import Request
@@ -64,6 +65,9 @@ class Guess:
     @property
     def may_be_personal(self) -> bool:
         return self.probability_of(FOR_INSTRUCTORS, REGRADE) >= PERSONAL_MIN
+
+    def with_ranked(self, ranked: Sequence[tuple[str, float]]) -> Guess:
+        return replace(self, request=replace(self.request, ranked=ranked))
 
     def probability_of(self, *families: str) -> float:
         return sum(share for name, share in self.request.ranked if family(name) in families)

@@ -16,7 +16,7 @@ from bot.core.messages import Role
 from bot.core.phrases import shorten
 from bot.understanding.course import Course
 from bot.understanding.guess import CANCEL, Guess
-from bot.understanding.intents import QUESTION, Template, family, intents
+from bot.understanding.intents import QUESTION, Intent, Template, family, intents
 from bot.understanding.pronouns import with_fitting_people
 from bot.understanding.reported_speech import with_own_words
 from bot.understanding.safeguards import (
@@ -57,6 +57,21 @@ class Message:
     preferred: str = ""
     """The item to take if a name fits several."""
 
+    @property
+    def source(self) -> Source:
+        return Source(self.chat, self.course, self.text)
+
+    def template_of(self, intent: Intent) -> Template:
+        """The first one whose command the user may use."""
+        commands = self.chat.registry.commands
+        permitted = (each for each in intent.templates if self.chat.roles & commands[each.command].roles)
+        return next(permitted, intent.templates[0])
+
+    def reading_with(self, intent: str, probability: float, words: Mapping[str, str]) -> Reading:
+        """The intent's command with exactly these words."""
+        label, template = _(intents()[intent].label), self.template_of(intents()[intent])
+        return Reading(Sense.COMMAND, probability, intent, label, template.command, words)
+
     async def reading(
         self, guess: Guess, name: str = "", spans: Sequence[Span] | None = None
     ) -> Reading | None:
@@ -67,10 +82,8 @@ class Message:
             if chat.role is Role.ANYONE and intent.name == "greeting":
                 return Reading(Sense.COMMAND, probability, command="start")
             return Reading(Sense.REMARK, probability, intent.name, _(intent.reply)) if intent.reply else None
-        commands = chat.registry.commands
-        permitted = (each for each in intent.templates if chat.roles & commands[each.command].roles)
-        template = next(permitted, intent.templates[0])
-        command = commands[template.command]
+        template = self.template_of(intent)
+        command = chat.registry.commands[template.command]
         if not chat.signed_in and not chat.roles & command.roles:
             return Reading(Sense.COMMAND, probability, command="start", label=_("Sign in"))
         if chat.role is Role.GROUP and intent.saves and command.works_in_groups:
@@ -195,7 +208,7 @@ class Message:
         return replace(reading, words=first, more_rows=tuple(others), unused=(*unknown, *reading.unused))
 
     def assignments_like(self, name: str) -> list[str]:
-        return items_like(name, assignment_items(Source(self.chat, self.course, self.text)))
+        return items_like(name, assignment_items(self.source))
 
     async def _as_question(self, reading: Reading, guess: Guess, template: Template) -> Reading | None:
         text = self.words_of(guess)

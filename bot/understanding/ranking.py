@@ -1,124 +1,178 @@
-"""Lets the course choose among the tagger's likeliest commands. The tagger knows neither which items exist,
-nor what state they are in."""
+"""Chooses the command for a request. The tagger sees only words, so its likeliest intents are filled, and
+weighed by what the course and the chat say about them. DESIGN.md explains the factors."""
 
-from bot.client import Grade
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+
+from bot.core.command import Command
 from bot.core.declarations.meanings import Sort
 from bot.core.declarations.understanding import Reading, Sense, Suitability
-from bot.core.errors import unless_failed
-from bot.understanding.course_words import NameKind
-from bot.understanding.guess import FLOOR, REGRADE, Guess
-from bot.understanding.intents import NONE, QUESTION, family, intents
-from bot.understanding.message import Message
+from bot.core.turn.dialog_steps import files_arg
+from bot.understanding.guess import Guess
+from bot.understanding.intents import NONE, QUESTION, Intent, family, intents
+from bot.understanding.message import OFFERED_MIN, Message
 from bot.understanding.values.implied import assignments_named_in
 from bot.understanding.values.readers import meaning_of
-from bot.understanding.values.slot import Source
+from bot.understanding.wording import frequent_words, wording_of
+from documents.language.words import words_of
 
-CANDIDATES = 3
-RIVAL_MIN = 0.01
-FLAWED, IMPOSSIBLE = 0.1, 0.001
-"""A reading's probability counts so much if it is a read that leaves words unused or lacks its item, and if
-the state of its item rules it out. A write with such a flaw asks or shows a card, and another write in its
-place would be a worse mistake."""
-WITHOUT_REFERENT = 0.5
-"""The weight of a reading whose pronoun refers to no person, if a rival reads the pronoun as an assignment.
-The rival must be almost as likely, because it can affect more people."""
-ON_OWN_WORK_MIN = 0.5
-POINTS, TOTAL = "assignments.points", "progress.total"
-WEIGHTS, COURSE_RULES = "tutor.weights", "tutor.course_rules"
-_GRADES = ("grades", "progress")
-_RECORDS = (*_GRADES, "assignments", "submissions")
+CANDIDATES, CANDIDATE_MIN = 4, 0.01
+SUPPORTED = 4.0
+"""It lifts a probability of 0.5 to the floor."""
+IGNORES_FILES = 0.001
+FLAWED_READ, FLAWED_WRITE, IMPOSSIBLE = 0.1, 0.5, 0.001
+"""A flawed write asks or shows a card, and another write in its place would be the worse mistake."""
+_FIRST_PERSON = words_of("i im ive my ich mein meine meinen meiner")
+_TARGETS = (Sort.ITEM, Sort.PEOPLE)
 
 
-async def best_reading(message: Message, whole: Guess) -> Reading | None:
-    """Another command takes the place of the likeliest only if it fits the message and the course fully."""
-    first = await message.reading(whole)
-    if first is None or first.sense is not Sense.COMMAND or not first.intent or not whole.is_staff:
-        return first
-    score = whole.probability * await _fit(message, first)
-    for name, share in whole.request.ranked[1:CANDIDATES]:
-        if family(name) in {NONE, QUESTION} or share <= RIVAL_MIN:
-            continue
-        if share > score * (WITHOUT_REFERENT if _explains_pronoun(message, whole, first, name) else 1):
-            rival = await message.reading(whole, name)
-            if rival and await _may_replace(message, first, rival):
-                return rival
-    return first
+@dataclass(frozen=True, slots=True)
+class Candidate:
+    intent: Intent
+    reading: Reading | None
+    probability: float
+    support: float = 1.0
+    """Counts against all other candidates, the tutor too."""
+    fit: float = 1.0
+    """Only orders the reads among themselves, and the writes."""
+    is_own: bool = False
+    """It shows a student their own record."""
+
+    @property
+    def weight(self) -> float:
+        return self.probability * self.support
+
+    @property
+    def is_command(self) -> bool:
+        return self.reading is not None and self.reading.sense is Sense.COMMAND and bool(self.reading.intent)
 
 
-def _explains_pronoun(message: Message, whole: Guess, first: Reading, rival: str) -> bool:
-    """The German "ihn" can be a student or an essay. If no person was shown, it is the essay."""
-    args = message.chat.registry.commands[first.command].args
-    missing = {f"{arg.name}=that" for arg in args if arg.people and arg.name not in first.words}
-    places = {span.start for span in message.tagged.spans(whole.request, first.intent) if span.tag in missing}
-    if message.recent.people or not places:
-        return False
-    spans = message.tagged.spans(whole.request, rival)
-    return any(span.tag == "assignment=that" and span.start in places for span in spans)
+@dataclass(frozen=True, slots=True)
+class Ranking:
+    guess: Guess
+    """The intents with their shares of all weights, the best first."""
+    best: Candidate
+    offers: Sequence[Reading]
+    """The likely commands, with the best reading if it is one."""
 
 
-async def _may_replace(message: Message, first: Reading, rival: Reading) -> bool:
-    """A text takes any words, so it is no sign of a better fit. And a doubt must not lead to a write."""
-    if rival.sense is not Sense.COMMAND or not rival.intent or rival.unused or await _fit(message, rival) < 1:
-        return False
-    args = message.chat.registry.commands[rival.command].args
-    has_text = any(arg.name in rival.words and meaning_of(arg).sort is Sort.TEXT for arg in args)
-    would_ask = any(
-        arg.required and rival.words.keys().isdisjoint((arg.name, *arg.replaced_by)) for arg in args
+async def ranking(message: Message, guess: Guess, claim: Reading | None, *, is_in_dialog: bool) -> Ranking:
+    """A command's `claim` takes the place of the likeliest intent."""
+    (name, probability), *rivals = guess.request.ranked
+    if claim:
+        first = Candidate(intents()[claim.intent], claim, claim.probability, SUPPORTED)
+    else:
+        first = await _candidate(message, guess, name, probability, is_in_dialog)
+    # Nothing overtakes a sure reading that fits, so only its buttons are filled.
+    least = OFFERED_MIN if guess.is_sure and first.fit == 1 else CANDIDATE_MIN
+    rivals = [each for each in rivals if family(each[0]) != family(first.intent.name)]
+    likely = [each for each in rivals[: CANDIDATES - 1] if each[1] >= least]
+    candidates = [first, *[await _candidate(message, guess, *each, is_in_dialog) for each in likely]]
+    candidates.sort(key=lambda each: -each.weight)
+    total = 1 - probability - sum(dict(likely).values()) + sum(each.weight for each in candidates)
+    best, weight = _best(message, candidates)
+    others = [each for each in candidates if each is not best]
+    weights = [(best.intent.name, weight), *((each.intent.name, each.weight) for each in others)]
+    shares = [(name, weight / total) for name, weight in (*weights, *rivals[len(likely) :])]
+    commands = (each for each in (best, *others) if each.is_command)
+    offered = (each for each in commands if max(each.probability, each.weight / total) >= OFFERED_MIN)
+    own = claim.others if claim and not first.is_command else ()
+    return Ranking(
+        guess.with_ranked(shares), best, [*own, *(each.reading for each in offered if each.reading)]
     )
-    if would_ask or intents()[first.intent].saves != intents()[rival.intent].saves:
+
+
+def _best(message: Message, candidates: Sequence[Candidate]) -> tuple[Candidate, float]:
+    """Returns the best, and the weight for starting it. A doubt about which part of a student's record is
+    meant is no reason to ask the tutor, so these add up."""
+    first = candidates[0]
+    if not first.is_command:
+        return first, first.weight
+    peers = [each for each in candidates if each.is_command and each.intent.saves == first.intent.saves]
+    fitting = (each for each in peers if each is first or _explains_more(message, each, first))
+    best = max(fitting, key=lambda each: each.weight * each.fit)
+    return best, sum(each.weight for each in peers if each is first or (first.is_own and each.is_own))
+
+
+def _explains_more(message: Message, rival: Candidate, first: Candidate) -> bool:
+    """A text takes any words, and a check can overlook unused ones. So neither is a sign of a better fit."""
+    if rival.fit < 1 or rival.reading is None or first.reading is None:
         return False
-    fixed = intents()[rival.intent].templates[0].fixed_words
-    said = {word for name, word in rival.words.items() if name not in fixed}
-    # That a rival reports no unused words is not enough: its check may only have overlooked them.
-    takes_unused = not first.unused or not said.issubset(first.words.values())
-    return not has_text and takes_unused and (bool(said) or not intents()[rival.intent].saves)
+    command, fixed = message.chat.registry.commands[rival.reading.command], rival.intent.templates[0].words
+    said = {name: word for name, word in rival.reading.words.items() if name not in fixed}
+    if any(arg.name in said and meaning_of(arg).sort is Sort.TEXT for arg in command.args):
+        return False
+    if first.reading.unused:
+        return not set(said.values()).issubset(first.reading.words.values())
+    return bool(said) or not rival.intent.saves
 
 
-async def _fit(message: Message, reading: Reading) -> float:
+async def _candidate(
+    message: Message, guess: Guess, name: str, probability: float, is_in_dialog: bool
+) -> Candidate:
+    intent = intents()[name]
+    reading = None if family(name) == QUESTION else await message.reading(guess, name)
+    candidate = Candidate(intent, reading, probability)
+    if reading is None or not candidate.is_command:
+        return candidate
     command = message.chat.registry.commands[reading.command]
-    source = Source(message.chat, message.course, message.text)
-    if await source.suitability(command, reading.words) is Suitability.IMPOSSIBLE:
-        return IMPOSSIBLE
-    needed = (arg for arg in command.args if arg.required and meaning_of(arg).sort is Sort.ITEM)
-    lacks_item = any(reading.words.keys().isdisjoint((arg.name, *arg.replaced_by)) for arg in needed)
-    return FLAWED if (reading.unused or lacks_item) and not intents()[reading.intent].saves else 1.0
+    suitability = await message.source.suitability(command, reading.words)
+    fit = (FLAWED_WRITE if intent.saves else FLAWED_READ) if _is_flawed(command, intent, reading) else 1.0
+    is_own = command.shows_own_record and family(name) == command.name and not guess.is_staff
+    fit = IMPOSSIBLE if suitability is Suitability.IMPOSSIBLE else fit
+    candidate = replace(candidate, fit=fit, is_own=is_own)
+    if is_in_dialog or guess.may_have_password:
+        return candidate
+    is_supported = suitability is Suitability.EXPECTED or _is_supported(message, guess, candidate, reading)
+    return replace(candidate, support=SUPPORTED) if is_supported else candidate
 
 
-async def own_record(message: Message, whole: Guess) -> Reading | None:
-    """Shows a student's own work, points, weights or grades, if the message asks for them or disputes one.
-
-    The floor protects questions about the subject and the syllabus, but the course has stored these facts.
-    """
-    if whole.is_staff or whole.is_sure or whole.may_have_password:
-        return None
-    if whole.may_be_personal:
-        return await _complaint(message, whole)
-    if whole.intent.name == WEIGHTS:
-        return await _points_or_weights(message, whole)
-    if whole.family not in _RECORDS or whole.probability_of(*_RECORDS) < ON_OWN_WORK_MIN:
-        return None
-    is_on_grades = whole.probability_of(*_GRADES) >= FLOOR
-    is_tagged = any(len(ids) == 1 for ids in message.assignments_named(whole, whole.intent.name))
-    return await message.reading(whole) if is_on_grades or is_tagged or _names_work(message) else None
+def _is_supported(message: Message, guess: Guess, candidate: Candidate, reading: Reading) -> bool:
+    """The floor protects questions on the subject. These are signs that the message is none."""
+    intent, assignments = candidate.intent, message.course.assignments
+    has_work = any(each.id in reading.words.values() for each in assignments)
+    if message.chat.incoming.files:  # something new would take the name of an assignment for its title
+        is_for_work = has_work or ("title" not in reading.words and assignments_named_in(message.source))
+        return bool(is_for_work) and _takes_files(message, intent)
+    if guess.is_staff or guess.may_be_personal:
+        return False
+    words = {word.text for word in message.tagged.inputs.words if word.text.isalpha()}
+    if candidate.is_own and (has_work or not _FIRST_PERSON.isdisjoint(words)):
+        return True
+    rare = words - frequent_words() - {family(intent.name)}
+    return bool(words) and (not rare or any(rare <= example for example in wording_of(intent.name)))
 
 
-async def _complaint(message: Message, whole: Guess) -> Reading | None:
-    """The card for a regrade, if the student has a grade. Otherwise the bot would ask whom the message is
-    for, and the tutor is one tap away from that question and from the card alike."""
-    if whole.family != REGRADE or whole.probability < ON_OWN_WORK_MIN:
-        return None
-    has_grade = await unless_failed(message.chat.lms.get_all(Grade))
-    return await message.reading(whole) if has_grade else None
+def _is_flawed(command: Command, intent: Intent, reading: Reading) -> bool:
+    """Whether it leaves words unused, lacks its item or its people, or is a read with a bad value."""
+    words = reading.words
+    needed = (arg for arg in command.args if arg.required and meaning_of(arg).sort in _TARGETS)
+    if reading.unused or any(words.keys().isdisjoint((arg.name, *arg.replaced_by)) for arg in needed):
+        return True
+    return not intent.saves and any(
+        words.get(arg.name) and not arg.takes(words[arg.name]) for arg in command.args
+    )
 
 
-async def _points_or_weights(message: Message, whole: Guess) -> Reading | None:
-    """Only the course knows whether "the project" is one of its assignments or groups, or in the syllabus."""
-    if _names_work(message):
-        return await message.reading(whole, POINTS)
-    matches = message.course.words.matches(message.tagged.inputs.words)
-    names_group = any(NameKind.GROUP in each for each in matches)
-    return await message.reading(whole, TOTAL, ()) if names_group else None
+def with_files(message: Message, guess: Guess) -> Guess:
+    """Nobody sends a file to be shown a list. This factor needs no values, so it weighs all intents."""
+    weights = dict(guess.request.ranked)
+    for name in weights:
+        if family(name) != NONE and not _takes_files(message, intents()[name]):
+            weights[name] *= IGNORES_FILES
+    total = sum(weights.values())
+    ranked = sorted(weights.items(), key=lambda each: -each[1])
+    return guess.with_ranked([(name, weight / total) for name, weight in ranked])
 
 
-def _names_work(message: Message) -> bool:
-    return len(assignments_named_in(Source(message.chat, message.course, message.text))) == 1
+def _takes_files(message: Message, intent: Intent) -> bool:
+    commands = message.chat.registry.commands
+    return bool(intent.templates and files_arg(commands[message.template_of(intent).command]))
+
+
+async def claim_of(message: Message, guess: Guess) -> Reading | None:
+    """The reading of a command that knows better than the tagger, from the state of the course."""
+    for command in message.chat.registry.for_roles(message.chat.roles):
+        if command.sentence_claim and (reading := await command.sentence_claim(message, guess)):
+            return reading
+    return None

@@ -10,7 +10,8 @@ from bot.content.study.tasks import own_words
 from bot.core.declarations.understanding import Reading, Sense, StudyKind, StudyReading
 from bot.core.messages import Role
 from bot.understanding.guess import FLOOR, FOR_INSTRUCTORS, Guess
-from bot.understanding.message import OFFERED_MIN, Message
+from bot.understanding.message import OFFERED_MIN, OFFERS_MAX, Message
+from bot.understanding.ranking import Ranking
 from bot.understanding.tags import ORDER
 
 PRACTICE = "practice"
@@ -32,20 +33,22 @@ _CONFUSED_WITH = {
 }
 
 
-async def study_request(message: Message, whole: Guess) -> Reading | None:
+async def study_request(message: Message, whole: Guess, ranked: Ranking) -> Reading | None:
     """None unless a student asks to study. The second model runs only if it could change the reading."""
     models = message.chat.registry.understanding
-    if models is None or message.chat.role is not Role.STUDENT or _is_settled(message, whole):
+    if models is None or message.chat.role is not Role.STUDENT or whole.may_have_password:
+        return None
+    if ranked.guess.is_sure and _is_settled(message, ranked.guess):
         return None
     study = await models.study_in(message.text)
-    if not _is_studying(study, whole):
+    if not (_overrules(study, whole, ranked) if ranked.guess.is_sure else _is_studying(study, whole)):
         return None
     if study.kind is StudyKind.PRACTICE:
         return await _practice(message, whole, study.subject)
     questions = await message.question(whole)
     has_own_buttons = study.kind is StudyKind.TROUBLE
     return replace(
-        questions[0], probability=FLOOR, others=() if has_own_buttons else await message.offers(whole)
+        questions[0], probability=FLOOR, others=() if has_own_buttons else ranked.offers[:OFFERS_MAX]
     )
 
 
@@ -94,23 +97,24 @@ async def new_attempt(message: Message, whole: Guess) -> list[Reading]:
     ]
 
 
-def _is_settled(message: Message, whole: Guess) -> bool:
-    if whole.may_have_password or not whole.is_sure:
-        return whole.may_have_password
-    names_recipient = any(
-        span.tag == ORDER for span in message.tagged.spans(whole.request, whole.intent.name)
-    )
-    return names_recipient or not any(whole.family in families for families in _CONFUSED_WITH.values())
+def _is_settled(message: Message, guess: Guess) -> bool:
+    spans = message.tagged.spans(guess.request, guess.intent.name)
+    names_recipient = any(span.tag == ORDER for span in spans)
+    return names_recipient or not any(guess.family in families for families in _CONFUSED_WITH.values())
 
 
 def _is_studying(study: StudyReading, whole: Guess) -> bool:
-    """A sure request for a command stands, unless the kind is surer and the two are often confused."""
     if study.kind in (StudyKind.QUESTION, StudyKind.OTHER):
-        return bool(study.outlined) and whole.family == "materials" and not whole.is_sure
-    if not whole.is_sure:
-        return not whole.may_be_personal or study.probability >= LIKELY_MIN or study.kind in _NOT_STORED
-    if study.kind is StudyKind.OUTLINE and whole.family == "news":
-        return any(map(str.isdigit, study.subject))  # "what did I miss in week 3?"
-    is_surer = study.probability >= min(whole.probability, CERTAIN)
-    is_supposed = whole.intent.name == "progress.supposed"  # the other model knows no such request
-    return is_surer and not is_supposed and whole.family in _CONFUSED_WITH.get(study.kind, ())
+        return bool(study.outlined) and whole.family == "materials"
+    return not whole.may_be_personal or study.probability >= LIKELY_MIN or study.kind in _NOT_STORED
+
+
+def _overrules(study: StudyReading, whole: Guess, ranked: Ranking) -> bool:
+    """A clear command stands, unless the two are often confused, and the kind is surer than the tagger."""
+    if ranked.guess.family not in _CONFUSED_WITH.get(study.kind, ()):
+        return False
+    if ranked.guess.family == "news":  # "what did I miss in week 3?", but not "in the last 5 days"
+        return any(map(str.isdigit, study.subject)) and ranked.best.fit < 1
+    is_supposed = ranked.guess.intent.name == "progress.supposed"  # the other model knows no such request
+    is_doubtful = ranked.best.is_own and not whole.is_sure  # "I am stuck on hw2" is in the first person too
+    return (is_doubtful or study.probability >= min(whole.probability, CERTAIN)) and not is_supposed

@@ -6,10 +6,8 @@ import pytest
 
 from bot.core.chat_state import Dialog, Timing
 from bot.core.messages import FileRef
-
-# Imported before any patch, because a module keeps the floor that it finds at its import.
-from bot.understanding import guess, ranking, reader
 from tests.understanding.course import Course
+from tests.understanding.given_readings import say
 
 pytestmark = pytest.mark.slow
 
@@ -42,36 +40,30 @@ async def test_a_request_for_a_solution_gets_help_with_a_task(course: Course) ->
     assert course.asked == ["just give me the solution to hw2"]
 
 
-async def test_below_the_floor_the_command_is_a_button(
-    course: Course, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr(guess, "FLOOR", 1.1)
-    monkeypatch.setattr(guess, "STAFF_FLOOR", 1.1)
-    monkeypatch.setattr(reader, "WITHOUT_SUBJECT_MIN", 1.1)
-    monkeypatch.setattr(ranking, "FLOOR", 1.1)
+async def test_below_the_floor_the_command_is_a_button(course: Course) -> None:
     amara, okonkwo = await course.sign_in("amara"), await course.sign_in("okonkwo")
-    await amara.say("what are my grades")
+    await say(amara, ({"tutor": 0.7, "grades": 0.3}, "what are my grades"))
     assert course.asked == ["what are my grades"]
     assert "16 / 20" in await amara.press("My grades")
     # It may be personal, so it is not stored as a question.
-    assert (await amara.say("I am ill and will miss the lecture")).startswith("Who is this for?")
+    ill = ({"ask_instructor.personal": 0.7, "tutor": 0.3}, "I am ill and will miss the lecture")
+    assert (await say(amara, ill)).startswith("Who is this for?")
     assert len(course.asked) == 1
-    assert (await okonkwo.say("release the grades for hw1")).startswith("What do you mean?")
+    release = ({"release": 0.3}, "release the grades for [item.assignment: hw1]")
+    assert (await say(okonkwo, release)).startswith("What do you mean?")
     course.saved.clear()
     assert "Release 5 grades of Clocks on paper" in await okonkwo.press("Release grades")
     assert course.saved == []
 
 
-async def test_below_the_floor_a_complaint_gets_its_card_if_the_student_has_a_grade(
-    course: Course, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr(guess, "FLOOR", 1.1)
+async def test_below_the_floor_a_complaint_gets_its_card_if_the_student_has_a_grade(course: Course) -> None:
     complaint = "I think the TA misread my answer"
-    card = await (await course.sign_in("amara")).say(complaint)
+    request = ({"regrade.complaint": 0.6, "tutor": 0.4}, complaint)
+    card = await say(await course.sign_in("amara"), request)
     assert card.startswith("Request a regrade?")
     assert complaint in card
     assert "[Ask the tutor]" in card
-    assert (await (await course.sign_in("dmitri")).say(complaint)).startswith("Who is this for?")
+    assert (await say(await course.sign_in("dmitri"), request)).startswith("Who is this for?")
     assert course.asked == []
 
 

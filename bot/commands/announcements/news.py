@@ -42,6 +42,7 @@ class NewsArgs(TypedDict):
     since_arg,
     aside=True,
     title=N_("News"),
+    shows_own_record=True,
 )
 async def show_news(chat: Chat, values: NewsArgs) -> Reply:
     since = values["since"] or chat.calendar.now() - LATELY

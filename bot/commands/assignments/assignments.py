@@ -14,6 +14,7 @@ from bot.commands.assignments import agenda, first_lines, router
 from bot.commands.assignments.assignment_lines import assignment_row, open_button, own_work, state_fact
 from bot.commands.assignments.list_sentences import read_assignment, read_due_days
 from bot.commands.assignments.rating_links import missing_teams, rating_buttons
+from bot.commands.assignments.record_sentences import record_or_syllabus
 from bot.commands.assignments.student_view import PREVIEW, preview_assignment, preview_button
 from bot.commands.assignments.subscription import set_subscription, subscribe_buttons
 from bot.commands.routing import menu_button
@@ -124,6 +125,8 @@ class AssignmentsArgs(TypedDict):
     aside=True,
     label=N_("Assignments"),
     only_shows=lambda chat, values: values["subscribe"] is None,
+    sentence_claim=record_or_syllabus,
+    shows_own_record=True,
 )
 async def list_assignments(chat: Chat, values: AssignmentsArgs) -> Reply:
     if values["subscribe"] is not None:

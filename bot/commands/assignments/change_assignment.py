@@ -39,6 +39,7 @@ from bot.commands.assignments.rescoring import (
     rescoring_buttons,
 )
 from bot.commands.assignments.section_dates import reopening_warnings
+from bot.commands.assignments.sheet_sentences import replaced_sheet
 from bot.commands.routing import menu_button
 from bot.content.files.hidden_parts import removed_from_assignment
 from bot.core.bad_values import BadFiles, BadValue
@@ -294,6 +295,7 @@ def _group_option(calendar: Calendar) -> Arg:
     confirm=AmendableConfirmation(preview_change, amend=choose_rescoring, by_buttons=True),
     title=N_("Assignment settings"),
     sentence_fit=on_open_work,
+    sentence_claim=replaced_sheet,
 )
 async def change_assignment(chat: Chat, values: ChangeAssignmentArgs) -> Reply:
     receipt = await send_change(chat, chat.lms, values[PREPARED], "value" if values["field"] else "")

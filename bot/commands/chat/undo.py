@@ -7,6 +7,7 @@ from dataclasses import dataclass, replace
 from bot.chat import Chat
 from bot.client import NewUndo
 from bot.commands.chat import router
+from bot.commands.chat.undo_sentences import last_change
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.chat_state import Change
@@ -90,6 +91,7 @@ async def preview_undo(chat: Chat, values: UndoArgs) -> Card | NoCard | None:
     confirm=Confirmation(preview_undo, label=N_("Undo")),
     only_shows=lambda chat, values: not _undo_ids(chat, values["change"]),
     label=N_("Undo"),
+    sentence_claim=last_change,
 )
 async def undo(chat: Chat, values: UndoArgs) -> Reply:
     if not (ids := values.get(PREPARED, "").split()):

@@ -8,7 +8,7 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.arguments.sections import SECTION, by_section
-from bot.arguments.timely_work import on_grades
+from bot.arguments.timely_work import on_grades, on_own_grade
 from bot.arguments.titles import work_label
 from bot.chat import Chat
 from bot.client import (
@@ -102,6 +102,7 @@ class GradesArgs(own_selection.OwnConditions):
     lists=("assignments",),
     label=N_("My grades"),
     sentence_fit=on_grades,
+    shows_own_record=True,
 )
 async def list_grades(chat: Chat, values: GradesArgs) -> Reply:
     wanted = values["assignment"]
@@ -313,7 +314,7 @@ class RegradeArgs(TypedDict):
     lists=("grades",),
     recipient=with_item(lambda item: _("Regrade request for {item}", item=item)),
     title=N_("Regrade request"),
-    sentence_fit=on_grades,
+    sentence_fit=on_own_grade,
     sentence_tags=with_whole_reason,
 )
 async def request_regrade(chat: Chat, values: RegradeArgs) -> Reply:

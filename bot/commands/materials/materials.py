@@ -44,7 +44,8 @@ from bot.commands.materials.replacement import (
 )
 from bot.commands.materials.scheduled_cards import scheduled_card
 from bot.commands.materials.search import material_titled, result_card, search
-from bot.commands.materials.upload_sentences import without_shared_title
+from bot.commands.materials.title_sentences import typed_title
+from bot.commands.materials.upload_sentences import without_false_title
 from bot.commands.routing import menu_button
 from bot.content.files.caption_names import is_captions
 from bot.content.files.code_pages import encoding_remarks, is_text_format
@@ -142,6 +143,7 @@ class MaterialsArgs(Prepared):
     aside=True,
     lists=("materials",),
     label=N_("Materials"),
+    sentence_claim=typed_title,
 )
 async def list_materials(chat: Chat, values: MaterialsArgs) -> Reply:
     which = values["which"] or ""
@@ -455,7 +457,7 @@ async def preview_of(chat: Chat, planned: Upload) -> Preview:
     ),
     submit_label=N_("Publish"),
     label=N_("Upload a material"),
-    sentence_tags=without_shared_title,
+    sentence_tags=without_false_title,
 )
 async def upload(chat: Chat, values: UploadArgs) -> Reply:
     if values["at"] and values["replaces"]:

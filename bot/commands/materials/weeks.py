@@ -21,6 +21,7 @@ from bot.commands.materials.outline import (
 )
 from bot.commands.materials.overview import LONG_PAGE_ITEMS
 from bot.commands.materials.week_files import Addition, add_files, files_button, prepare_files
+from bot.commands.materials.week_sentences import moved_material
 from bot.commands.routing import Notice, menu_button
 from bot.core import phrases
 from bot.core.bad_values import BadValue
@@ -99,6 +100,7 @@ async def preview_week(chat: Chat, values: WeekArgs) -> NoCard | None:
     ),
     label=N_("Weeks"),
     only_shows=lambda chat, values: not (values["title"] or values["files"] or values["material"]),
+    sentence_claim=moved_material,
 )
 async def week(chat: Chat, values: WeekArgs) -> Reply:
     if values["files"]:

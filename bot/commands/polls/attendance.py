@@ -11,6 +11,7 @@ from bot.chat import Chat
 from bot.client import Attendee, Lecture, NewAttendance, Presence, Register
 from bot.commands.polls import router
 from bot.commands.polls.advance_excuses import coming_excuses
+from bot.commands.polls.excuse_sentences import coming_excuse
 from bot.commands.routing import menu_button
 from bot.core.bad_values import BadValue
 from bot.core.blocks import SEPARATOR, Badge, Cell, Column, Listing, Narrow, Row, Tone
@@ -259,6 +260,7 @@ def _presence(word: str) -> Presence:
     ButtonOption("only", _presence),
     aside=True,
     label=N_("Attendance"),
+    sentence_claim=coming_excuse,
 )
 async def attendance(chat: Chat, values: AttendanceArgs) -> Reply:
     lecture, student = values["day"] or "", values["student"] or ""

@@ -36,6 +36,7 @@ from bot.commands.questions.answers import (
     source_buttons,
     unfinished_answer,
 )
+from bot.commands.questions.ask_sentences import anonymous_message
 from bot.commands.questions.attachments import FILES, anonymous_file_lines, file_lines, without_text
 from bot.commands.questions.explanations import EXPLAIN, announced_explanation, explain, explain_buttons
 from bot.commands.questions.source_pictures import picture_files
@@ -431,6 +432,7 @@ async def _question_choices(chat: Chat, values: AskArgs) -> list[Choice]:
     label=N_("Ask a question"),
     recipient=_name_of_recipient,
     writes_to=Addressee.OTHERS,
+    sentence_claim=anonymous_message,
 )
 async def ask(chat: Chat, values: AskArgs) -> Reply | StreamedReply:
     recipient = values["to"]

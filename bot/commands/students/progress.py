@@ -22,6 +22,7 @@ from bot.commands.gradebook.supposed_score import Score
 from bot.commands.gradebook.total_questions import TOTAL_ARGS, answer_about_total
 from bot.commands.routing import menu_button
 from bot.commands.students import router
+from bot.commands.students.progress_sentences import weight_of_group
 from bot.commands.students.record import Record, record_of
 from bot.core import phrases
 from bot.core.blocks import Badge, Cell, Column, Fact, Facts, Listing, Narrow, Row, facts, row_buttons
@@ -69,6 +70,8 @@ class ProgressArgs(TypedDict):
     aside=True,
     label=N_("Progress"),
     recipient=lambda words, _item: _("What I need") if words.keys() & {"about", "goal", "on"} else "",
+    sentence_claim=weight_of_group,
+    shows_own_record=True,
 )
 @by_section("progress", unless=("student",))
 async def show_progress(chat: Chat, values: ProgressArgs) -> Reply:

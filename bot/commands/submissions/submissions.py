@@ -129,6 +129,7 @@ class SubmissionsArgs(TypedDict):
     lists=("submissions",),
     label=N_("Submissions"),
     sentence_row=add_latest_work,
+    shows_own_record=True,
 )
 @by_section("submissions", unless=("submission", "student", "accept", "decline", "count"))
 async def list_submissions(chat: Chat, values: SubmissionsArgs) -> Reply:

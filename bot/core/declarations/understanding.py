@@ -46,6 +46,8 @@ class Addressee(Flag):
 class Suitability(Enum):
     """Whether a request makes sense in the present state of the course."""
 
+    EXPECTED = auto()
+    """The state speaks for it, as a student's grade does for a complaint."""
     FITS = auto()
     UNTIMELY = auto()
     """It is possible, but unusual now, as an extension for past work is."""

@@ -28,6 +28,7 @@ from documents.language.person_names import people_like
 from documents.language.words import content_words, folded, split, stem
 
 DESCRIPTIONS = ("student", "assignment", "material", "topic", "date", "week", "kind", "register", "section")
+_TIMELY = (Suitability.EXPECTED, Suitability.FITS)
 
 
 async def read_items(slot: Slot) -> list[str]:
@@ -151,7 +152,7 @@ async def narrowed(slot: Slot, ids: list[str]) -> list[str]:
         return [job.source.preferred]
     fits = {each: await job.source.suitability(job.command, {slot.arg.name: each}) for each in ids}
     is_named = any(not span.fixed for span in slot.spans)
-    meant = [each for each in ids if not is_named or fits[each] is Suitability.FITS] or ids
+    meant = [each for each in ids if not is_named or fits[each] in _TIMELY] or ids
     shown = [each for each in slot.recent.items if each[0] == ids[0][0]]
     meant = shown if len(shown) == 1 and shown[0] in meant and not slot.earlier else meant
     if len(meant) == 1 and is_named:

@@ -2,29 +2,27 @@
 week or its materials, for an upload, or for a correction of the last upload."""
 
 from collections.abc import Sequence
-from dataclasses import replace
 
 from bot.arguments.titles import id_of
 from bot.arguments.weeks import week_meant, week_named, week_of
-from bot.core.declarations.understanding import Reading, Sense
-from bot.core.i18n import _
-from bot.understanding.guess import Guess
-from bot.understanding.intents import CORRECTION, intents
-from bot.understanding.message import OFFERED_MIN, Message
-from bot.understanding.tags import EXCEPT, Span
+from bot.core.declarations.understanding import Reading
 from documents.language.words import LINKING_WORDS, NEGATIONS, split
+lazy from bot.understanding.guess import Guess
+lazy from bot.understanding.intents import CORRECTION
+lazy from bot.understanding.message import OFFERED_MIN, Message
+lazy from bot.understanding.tags import EXCEPT, Span
 
 CHANGE_WEEK, PUBLISH_WEEK, UPLOAD, MATERIALS = "change_week", "publish_week", "upload", "materials"
 WORDS_MAX = 16
 
 
-async def moved_material(message: Message, whole: Guess) -> Reading | None:
+async def moved_material(message: Message, guess: Guess) -> Reading | None:
     """None unless the only values are a material and, after it, a week in which it is not."""
-    if not _may_be_move(message, whole):
+    if not _may_be_move(message, guess):
         return None
-    name, text = whole.intent.name, message.text
+    name, text = guess.intent.name, message.text
     is_correction = name == CORRECTION
-    spans = message.tagged.spans(whole.request, f"/{UPLOAD}" if is_correction else name)
+    spans = message.tagged.spans(guess.request, f"/{UPLOAD}" if is_correction else name)
     week = week_named(text[spans[-1].start : spans[-1].end]) if spans else None
     if week is None or any(span.arg == EXCEPT for span in spans):
         return None
@@ -36,23 +34,21 @@ async def moved_material(message: Message, whole: Guess) -> Reading | None:
     is_first = LINKING_WORDS.issuperset(word.text for word in split(text[: place.start]))
     if is_listed or (name == MATERIALS and (text.endswith("?") or not is_first)):
         return None
-    if not item and _follows_upload(message) and whole.probability_of(CORRECTION) >= OFFERED_MIN:
+    if not item and _follows_upload(message) and guess.probability_of(CORRECTION) >= OFFERED_MIN:
         item = _only([each for each in message.recent.items if each.startswith("M")])
     moved = next((each for each in message.course.materials if each.id == item), None)
     if moved is None or week_of(moved) == week_meant(str(week), message.course.week_titles):
         return None
-    label, values = _(intents()[CHANGE_WEEK].label), {"week": str(week), "material": item}
-    reading = Reading(Sense.COMMAND, whole.probability, CHANGE_WEEK, label, "week", values)
-    return replace(reading, others=await message.offers(whole, besides=CHANGE_WEEK))
+    return message.reading_with(CHANGE_WEEK, guess.probability, {"week": str(week), "material": item})
 
 
-def _may_be_move(message: Message, whole: Guess) -> bool:
-    name, words = whole.intent.name, split(message.text)
+def _may_be_move(message: Message, guess: Guess) -> bool:
+    name, words = guess.intent.name, split(message.text)
     if message.chat.incoming.files or len(words) > WORDS_MAX or any(word.text in NEGATIONS for word in words):
         return False
     if name == CORRECTION:
         return _follows_upload(message)
-    return name in {CHANGE_WEEK, PUBLISH_WEEK} or (name in {UPLOAD, MATERIALS} and not whole.is_sure)
+    return name in {CHANGE_WEEK, PUBLISH_WEEK} or (name in {UPLOAD, MATERIALS} and not guess.is_sure)
 
 
 def _follows_upload(message: Message) -> bool:
