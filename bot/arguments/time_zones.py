@@ -21,27 +21,37 @@ _BETWEEN_HOURS = {
     "+9:30": "Australia/Darwin",
 }
 _USUAL_NAMES = {
-    "America/Los_Angeles": "pacific pt pst pdt",
-    "America/Denver": "mountain mt mst mdt",
-    "America/Chicago": "central ct cst cdt",
-    "America/New_York": "eastern et est edt",
+    "America/Los_Angeles": "pacific pt pst pdt west_coast california washington_state oregon nevada "
+    "san_francisco san_diego berkeley stanford irvine seattle",
+    "America/Denver": "mountain mt mst mdt colorado utah montana wyoming new_mexico boulder salt_lake_city",
+    "America/Phoenix": "arizona",
+    "America/Chicago": "central ct cst cdt texas illinois wisconsin minnesota iowa missouri oklahoma alabama "
+    "louisiana austin dallas houston madison minneapolis st_louis nashville new_orleans",
+    "America/New_York": "eastern et est edt east_coast massachusetts pennsylvania new_jersey maryland "
+    "virginia north_carolina ohio michigan florida nyc dc washington_dc boston philadelphia pittsburgh "
+    "baltimore atlanta miami ann_arbor ithaca princeton",
+    "America/Toronto": "ontario quebec ottawa montreal",
+    "America/Edmonton": "alberta calgary",
+    "America/Vancouver": "british_columbia",
     "America/Halifax": "atlantic",
     "America/Anchorage": "alaska",
     "Pacific/Honolulu": "hawaii",
-    "Europe/London": "uk british bst",
-    "Europe/Berlin": "central_european cest german deutsche deutscher mitteleuropäischer mez mesz",
-    "Asia/Kolkata": "india",
-    "Asia/Shanghai": "china",
+    "Europe/London": "uk british bst england scotland wales edinburgh glasgow manchester oxford leeds",
+    "Europe/Berlin": "central_european cest german deutsche deutscher mitteleuropäischer mez mesz munich "
+    "münchen hamburg frankfurt köln",
+    "Asia/Kolkata": "delhi new_delhi mumbai bangalore chennai",
+    "Asia/Shanghai": "china beijing",
     "Australia/Sydney": "australian_eastern aest aedt",
-    "Pacific/Auckland": "new_zealand",
+    "Pacific/Auckland": "new_zealand wellington",
 }
-"""The tz database has EST and MST too, but without the summer time that people expect."""
+"""With large places that no zone is named after. The tz database has EST and MST too, but without
+the summer time that people expect."""
 _AROUND_NAME = re.compile(r"^us_|(?:_standard|_daylight)?_(?:time|zeit)(?:_?zone)?$")
 
 
 def zone_named(word: str) -> str:
     """Reads a name of the tz database, or a usual one such as "Pacific time". Raises BadValue."""
-    name = _AROUND_NAME.sub("", _key(word))
+    name = bare_name(word)
     usual = (zone for zone, names in _USUAL_NAMES.items() if name in names.split())
     if zone := next(usual, None) or _zones().get(name):
         return zone
@@ -53,6 +63,11 @@ def zone_or_city(word: str) -> str:
     wanted = _key(word)
     zones = [] if wanted in _zones() or _OFFSET.fullmatch(wanted) else _of_city(wanted)
     return _zones()[zones[0]] if len(zones) == 1 else zone_named(word)
+
+
+def bare_name(words: str) -> str:
+    """ "new_york" for "New York time"."""
+    return _AROUND_NAME.sub("", _key(words))
 
 
 def _key(word: str) -> str:

@@ -41,6 +41,7 @@ _LABELS = {
     "day": N_("Day"),
     "decision": N_("Decision"),
     "divide": N_("Division of the grading"),
+    "email": N_("E-mail address"),
     "excused": N_("Excused"),
     "factor": N_("Factor for the time limit"),
     "faq": N_("FAQ"),

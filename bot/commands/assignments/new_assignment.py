@@ -44,6 +44,7 @@ from bot.commands.assignments.first_state import (
     saving_question,
     state_buttons,
 )
+from bot.commands.assignments.new_sentences import complete_work, with_plain_days
 from bot.commands.assignments.rating_links import missing_teams
 from bot.commands.assignments.resits import RESIT, resit_cap, resit_line
 from bot.commands.routing import menu_button
@@ -140,6 +141,8 @@ async def preview_assignment(chat: Chat, values: NewAssignmentArgs) -> Card:
     confirm=AmendableConfirmation(preview_assignment, amend=choose_state, by_buttons=True),
     submit_label=lambda given: label_in_week(given) or N_("Publish"),
     label=N_("New assignment"),
+    sentence_tags=with_plain_days,
+    sentence_row=complete_work,
 )
 async def create_assignment(chat: Chat, values: NewAssignmentArgs) -> Reply:
     files = await upload_files(chat, values["files"])

@@ -1,21 +1,22 @@
 """Accounts: /adduser, /users, /disable and /enable."""
 
 from collections.abc import Sequence
+from dataclasses import replace
 from typing import TypedDict
 
 from bot import arguments
 from bot.arguments.people import USER, find_user, require_user, user_label
 from bot.arguments.sections import SECTION, by_section
 from bot.chat import Chat
-from bot.client import NewDisabling, NewLinkCodes, NewUser, User
+from bot.client import NewDisabling, NewLinkCodes, NewUser, RosterRow, User
 from bot.commands.people import router
 from bot.commands.people.sign_in_links import one_link
-from bot.commands.people.user_sentences import add_username, link_after_sentence
+from bot.commands.people.user_sentences import add_username, link_after_sentence, with_each_person
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Cell, Column, Facts, Listing, Narrow, Row, Tone, facts
-from bot.core.declarations.arg_kinds import PasswordArg
+from bot.core.declarations.arg_kinds import ButtonOption, PasswordArg
 from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.meanings import Meaning, Sort
@@ -26,7 +27,7 @@ from bot.core.messages import Button, Reply
 from bot.replies import PAGE, button, card, read_page, saved_card
 from bot.replies.item_content import ItemContent, item_card
 from bot.replies.links import ShownLinks
-from protos.limits import DISPLAY_NAME_CHARACTERS_MAX
+from protos.limits import DISPLAY_NAME_CHARACTERS_MAX, EMAIL_CHARACTERS_MAX
 
 
 async def _require_new(chat: Chat, username: str) -> None:
@@ -47,6 +48,7 @@ class AddUserArgs(TypedDict):
     role: str
     display_name: str
     password: str
+    email: str | None
 
 
 async def _ask_about_past_student(chat: Chat, values: AddUserArgs) -> Reply | None:
@@ -75,6 +77,7 @@ async def _ask_about_past_student(chat: Chat, values: AddUserArgs) -> Reply | No
     arguments.text_arg(
         "display_name", N_("What is their full name?"), DISPLAY_NAME_CHARACTERS_MAX, label=N_("Full name")
     ),
+    ButtonOption("email", arguments.bounded(EMAIL_CHARACTERS_MAX)),
     PasswordArg(
         "password",
         N_("What is their first password? Type - for a sign-in link instead."),
@@ -85,6 +88,7 @@ async def _ask_about_past_student(chat: Chat, values: AddUserArgs) -> Reply | No
     confirm=Confirmation(
         _ask_about_past_student, when=N_("It asks first if a past student has the user name.")
     ),
+    sentence_tags=with_each_person,
     sentence_row=add_username,
     label=N_("Add a user"),
 )
@@ -98,7 +102,7 @@ async def add_user(chat: Chat, values: AddUserArgs) -> Reply:
             password=values["password"],
         ),
     )
-    user = receipt.item
+    user = await _with_address(chat, receipt.item, values)
     way_in = await _sign_in_link(chat, user.username) if not values["password"] else ShownLinks()
     new_link = [_link_button(user)] if way_in.lines else []
     return saved_card(
@@ -109,6 +113,15 @@ async def add_user(chat: Chat, values: AddUserArgs) -> Reply:
         buttons=[*new_link, button(_("Add another"), "adduser"), menu_button("users")],
         files=way_in.qr_codes,
     )
+
+
+async def _with_address(chat: Chat, user: User, values: AddUserArgs) -> User:
+    """Only a roster stores addresses. An error does not undo the creation of the user."""
+    if not (email := values["email"]):
+        return user
+    row = RosterRow(username=user.username, display_name=user.display_name, role=values["role"], email=email)
+    is_stored = await unless_failed(chat.lms.import_roster(f"{chat.request_id}-address", [row]))
+    return replace(user, email=email) if is_stored else user
 
 
 def _link_button(user: User) -> Button:

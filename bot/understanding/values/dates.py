@@ -4,8 +4,6 @@ import re
 from contextlib import suppress
 from dataclasses import replace
 from datetime import date, datetime, time, timedelta
-from functools import cache
-from zoneinfo import ZoneInfo, available_timezones
 
 from bot import arguments
 from bot.arguments.days import BY, day_of
@@ -17,7 +15,6 @@ from bot.core.declarations.understanding import PERIOD
 from bot.settings.assignments import ASSIGNMENT_SETTINGS
 from bot.understanding.tags import UNUSED, Span
 from bot.understanding.values.loose_dates import LooseDate, read_shift, read_stretch, read_time
-from bot.understanding.values.names import names_like
 from bot.understanding.values.number_words import BY_AMOUNT, in_figures, read_period, says_more
 from bot.understanding.values.slot import Slot
 
@@ -316,29 +313,3 @@ async def read_hours(slot: Slot) -> list[str]:
     if at and re.fullmatch(r"[1-9]\d?(?::\d\d)?", first) and (until or time()) <= at < time(13):
         first = f"{(at.hour + 12) % 24}:{at.minute:02}"
     return [f"{_on_clock(first or begin)}-{_on_clock(last)}"]
-
-
-@cache
-def _cities() -> dict[str, str]:
-    """By time zone. Several zones can end in one name."""
-    return {name: name.rpartition("/")[2] for name in sorted(available_timezones()) if "/" in name}
-
-
-def _clock_of(zone: str, now: datetime) -> tuple[timedelta | None, ...]:
-    """Its offsets in the coming year."""
-    return tuple((now + days * _DAY).astimezone(ZoneInfo(zone)).utcoffset() for days in range(366))
-
-
-async def read_zone(slot: Slot) -> list[str]:
-    """If the zones of one name have different clocks, the command lists them and asks."""
-    said = slot.words("")
-    typed = next(filter(slot.arg.takes, said), "".join(said[:1]))  # "in Vancouver, so Pacific time"
-    if offset := re.fullmatch(r"(?:UTC|GMT) ?([+-]\d\d?)(?::00)?", typed.upper()):
-        return [f"Etc/GMT{-int(offset[1]):+}"]  # these names have the opposite sign
-    # Spain is not Port of Spain.
-    cities = {name: city for name, city in _cities().items() if city[0].lower() == typed[:1].lower()}
-    found = [] if slot.arg.takes(typed) or len(typed) < 4 else names_like(typed, cities)
-    if len({cities[name] for name in found}) != 1:
-        return [typed]
-    clocks = {_clock_of(name, slot.chat.calendar.now()) for name in found}
-    return [max(found) if len(clocks) == 1 else cities[found[0]]]

@@ -19,11 +19,11 @@ from bot.understanding.values.conditions import add_course_result, add_exam
 from bot.understanding.values.edges import with_fitted_edges
 from bot.understanding.values.exceptions import with_marked_exceptions
 from bot.understanding.values.implied import (
-    as_whole_kind,
     named_asker,
     named_assignment,
     named_person,
     shown_assignment,
+    with_families,
 )
 from bot.understanding.values.joint_rows import clauses_by_assignment, joint
 from bot.understanding.values.late_rules import with_late_rule
@@ -74,7 +74,7 @@ async def fill(source: Source, template: Template, spans: Sequence[Span]) -> Fil
     spans = sorted([*spans, *await named_asker(source, command, spans)], key=lambda span: span.start)
     probe = Probe(source, command)
     spans = with_changes(probe, with_fitted_edges(source, command, spans))
-    spans = with_late_rule(source, command, [as_whole_kind(probe, span) for span in spans])
+    spans = with_late_rule(source, command, with_families(probe, spans))
     spans += named_person(source, command, spans)
     spans = sorted([*spans, *named_assignment(source, template, spans)], key=lambda span: span.start)
     if command.sentence_tags:
@@ -100,7 +100,7 @@ async def fill(source: Source, template: Template, spans: Sequence[Span]) -> Fil
         if command.sentence_row:
             await command.sentence_row(job, row)
     return Filled(
-        tuple(_together(job, rows)),
+        tuple(_together(job, rows + job.more_rows)),
         tuple(dict.fromkeys(originals[span] for span in job.unused if span.arg != EXCEPT)),
         tuple(span for span in job.unused if span.arg == EXCEPT),
         tuple(spans),

@@ -2,8 +2,7 @@
 
 import re
 from collections.abc import Sequence
-from dataclasses import replace
-from itertools import pairwise
+from itertools import pairwise, takewhile
 from operator import eq
 
 from bot.arguments.all_assignments import ALL
@@ -13,20 +12,27 @@ from bot.core.declarations.meanings import Sort
 from bot.core.errors import unless_failed
 from bot.core.messages import Role
 from bot.understanding.intents import Template
-from bot.understanding.tags import GENERAL_TAGS, Span
+from bot.understanding.tags import GENERAL_TAGS, UNUSED, Span
 from bot.understanding.unused import COMMON_INTENTS
 from bot.understanding.values.catalog import ITEMS_READ
+from bot.understanding.values.families import RANGE, family, is_plural, titled_family
 from bot.understanding.values.items import assignment_items, has_title_word, titled
-from bot.understanding.values.probes import Probe
+from bot.understanding.values.number_words import start_of_all
+from bot.understanding.values.probes import CHARACTERS_MAX, Probe, is_in_title
 from bot.understanding.values.readers import meaning_of
 from bot.understanding.values.slot import Job, Row, Slot, Source
 from bot.understanding.wording import everyday_words
 from documents.language.names import Form, Name, Spelling, name_assignments
 from documents.language.names_nouns import NOUNS, PLURALS
-from documents.language.words import folded, split, words_of
+from documents.language.words import content_words, folded, split, words_of
 
 WORDS_MAX = 200
 ALL_WORDS = words_of("all every everything alle alles")
+NOUN_WORDS_MAX = 5
+_AFTER_NOUN = words_of(
+    "| , ; . : and but except by to for on in at from until due are is und ausser um auf bis"
+)
+_NUMBERS = re.compile(rf" ?(?:{RANGE.pattern}|\d\d?(?:(?:,|,? and|,? und) \d\d?\b)+)", re.IGNORECASE)
 _SPELLING = Spelling(lambda word: everyday_words()[word] >= COMMON_INTENTS, eq)
 
 
@@ -126,12 +132,34 @@ async def named_asker(source: Source, command: Command, spans: Sequence[Span]) -
     return [Span(f"{arg.name}.student", *found[0].span())] if len(found) == 1 else []
 
 
-def as_whole_kind(probe: Probe, span: Span) -> Span:
-    """For staff, "the labs" are all labs, and not the one that was shown last."""
-    arg, source = probe.command.arg(span.tag), probe.source
+def with_families(probe: Probe, spans: Sequence[Span]) -> list[Span]:
+    """Gives one span to all words of a family. For staff, "the labs" are all, and not the last one shown."""
+    arg, source, found = _assignment_arg(probe.command), probe.source, list(spans)
     if not (arg and arg.required) or probe.command.aside or source.chat.role is Role.STUDENT:
-        return span
-    is_plural = probe.sort(span) is Sort.ITEM and folded(source.typed(span)) in PLURALS
-    has_numbers = re.match(r"\W*\w?\d", source.text[span.end :])  # "labs 1 and 2"
-    is_whole = is_plural and not has_numbers and len(probe.values(span)) > 1
-    return replace(span, tag=f"{span.tag}=all") if is_whole else span
+        return found
+    own = [span for span in spans if span.tag in {arg.name, f"{arg.name}=all"}]
+    free = source.free_text(span for span in spans if span not in own and span.tag != UNUSED)
+    for span in own:
+        if span in found and (whole := _family_at(probe, span, free)):
+            found = [each for each in found if each.end <= whole.start or whole.end <= each.start] + [whole]
+    return sorted(found, key=lambda span: span.start)
+
+
+def _family_at(probe: Probe, span: Span, free: str) -> Span | None:
+    """With the "all" before the span, and the noun and the numbers after it."""
+    items, all_start = assignment_items(probe.source), start_of_all(free, span.start)
+    start, end = span.start if all_start is None else all_start, span.end
+    if span.fixed and not titled_family(probe.source.typed(span), items):
+        following = split(free[end : end + CHARACTERS_MAX])[:NOUN_WORDS_MAX]
+        for word in takewhile(lambda word: word.text not in _AFTER_NOUN, following):
+            if is_plural(word.text) or word.text in NOUNS or titled_family(word.text, items):
+                end = span.end + word.end
+    noun = re.sub(r"\d.*", "", free[start:end], flags=re.DOTALL)
+    numbers = _NUMBERS.match(free, start + len(noun))
+    whole = Span(f"{span.arg}=all", start, max(end, numbers.end()) if numbers else end)
+    if span.fixed:
+        return whole
+    is_many = is_plural("".join(content_words(noun)[-1:])) or all_start is not None
+    is_family = (numbers and numbers["last"]) or is_many
+    is_title = all_start is None and is_in_title(probe, whole)
+    return whole if is_family and not is_title and len(family(probe.source.typed(whole), items)) > 1 else None

@@ -17,7 +17,8 @@ from bot.understanding.tags import EXCEPT, REFERENCES, Span
 from bot.understanding.values import names
 from bot.understanding.values.catalog import NEWEST, TEXT_CHARACTERS_COMPARED, Entry, entries
 from bot.understanding.values.dates import days_meant
-from bot.understanding.values.number_words import read_position, start_of_all
+from bot.understanding.values.families import family, titled_family
+from bot.understanding.values.number_words import read_position
 from bot.understanding.values.people import full_names, people_in, without_excluded
 from bot.understanding.values.slot import Slot, Source, records
 from bot.understanding.values.weeks import week_number
@@ -72,8 +73,7 @@ async def _described(slot: Slot) -> list[str]:
     # References come last, because "the latest" is the latest of those that fit.
     for span in sorted(slot.spans, key=lambda span: span.part not in DESCRIPTIONS):
         ids = await _fitting(slot, span, [entry for entry in found if entry.id in ids])
-    is_series = slot.arg.required and len(ids) > 1 and not first.part and not first.fixed
-    if is_all or (is_series and start_of_all(slot.job.source.text, first.start) is not None):
+    if is_all:
         offered = await slot.choices() if slot.arg.choices else ids
         return [each for each in ids if each in offered] or slot.give_up()
     if all(span.part == "assignment" for span in slot.spans):
@@ -99,8 +99,7 @@ async def _described(slot: Slot) -> list[str]:
 
 async def _plain_word(slot: Slot, span: Span) -> str | None:
     """The value, if it needs no list. An unknown id counts: the command then says so."""
-    is_limited = slot.job.tagged(EXCEPT) or kinds_in(slot.typed(span)) - GENERAL
-    if span.fixed == "all" and not (is_limited or (slot.arg.required and _series(slot, span))):
+    if span.fixed == "all" and not _is_limited(slot, slot.typed(span)):
         return next(filter(slot.arg.takes, (ALL, "all")), None if slot.arg.required else "")
     if span.fixed:
         return None if span.part or span.fixed in REFERENCES else span.fixed
@@ -117,6 +116,14 @@ async def _plain_word(slot: Slot, span: Span) -> str | None:
             found = await slot.chat.lms.get_all(Material, words=typed, limit=2)
             return found[0].id if len(found) == 1 else None
     return None
+
+
+def _is_limited(slot: Slot, typed: str) -> bool:
+    """Whether "all" has an exception, or means a family."""
+    if slot.job.tagged(EXCEPT) or kinds_in(typed) - GENERAL:
+        return True
+    items = assignment_items(slot.job.source)
+    return slot.arg.required and bool(titled_family(typed, items) or re.search(r"\d", typed))
 
 
 def _is_search(slot: Slot) -> bool:
@@ -318,7 +325,10 @@ async def _referred(slot: Slot, span: Span, found: Sequence[Entry]) -> list[str]
         for item in assignment_items(slot.job.source)
         if not all(is_of_kind(item, kind) for kind in kinds)
     }
-    if span.fixed != "that" and (series := _series(slot, span)):
+    if span.fixed == "all" and slot.arg.required:
+        members = family(slot.typed(span), assignment_items(slot.job.source))
+        others = {each.id for each in slot.course.assignments}.difference(members)
+    elif span.fixed != "that" and (series := _series(slot, span)):
         others = {each.id for each in slot.course.assignments}.difference(series)
     ids = [entry.id for entry in found if entry.id not in others]
     earlier = [each for each in slot.earlier.split() if each in ids]

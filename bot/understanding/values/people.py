@@ -285,6 +285,6 @@ async def read_new_name(slot: Slot) -> list[str]:
             [slot.one("first") or words[0], *words[1:-1], *(slot.words("last") or words[1:][-1:])]
         )
     username = slot.one("username").lower() or username
-    if " " in name and name[0].islower():  # the parser would take the first word for a username
+    if name[:1].islower() if " " in name else name.istitle():  # the parser would take it for a username
         username = username or slot.subject
     return [f"{username} {name}".strip()]

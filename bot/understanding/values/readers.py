@@ -17,6 +17,7 @@ from bot.understanding.values import (
     tables,
     texts,
     weeks,
+    zones,
 )
 from bot.understanding.values.catalog import LETTERS
 
@@ -58,7 +59,7 @@ READERS: Mapping[Sort, Reader] = {
     Sort.DAYS: Reader(dates.read_days),
     Sort.TIME: Reader(dates.read_time_of_day),
     Sort.HOURS: Reader(dates.read_hours, "from until"),
-    Sort.ZONE: Reader(dates.read_zone),
+    Sort.ZONE: Reader(zones.read_zone),
     Sort.PENALTY: Reader(penalties.read_penalty, "percent credit per after within until cap grace"),
     Sort.NAMED_NUMBERS: Reader(tables.read_named_numbers, "name number", subtracts=True),
     Sort.COLUMNS: Reader(tables.read_columns, "student username name section assignment"),
