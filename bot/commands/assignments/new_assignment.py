@@ -44,7 +44,7 @@ from bot.commands.assignments.first_state import (
     saving_question,
     state_buttons,
 )
-from bot.commands.assignments.new_sentences import complete_work, with_plain_days
+from bot.commands.assignments.new_sentences import complete_work, described_work, with_plain_days
 from bot.commands.assignments.rating_links import missing_teams
 from bot.commands.assignments.resits import RESIT, resit_cap, resit_line
 from bot.commands.routing import menu_button
@@ -143,6 +143,7 @@ async def preview_assignment(chat: Chat, values: NewAssignmentArgs) -> Card:
     label=N_("New assignment"),
     sentence_tags=with_plain_days,
     sentence_row=complete_work,
+    sentence_claim=described_work,
 )
 async def create_assignment(chat: Chat, values: NewAssignmentArgs) -> Reply:
     files = await upload_files(chat, values["files"])

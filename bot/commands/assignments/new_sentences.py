@@ -12,6 +12,7 @@ lazy from bot.understanding.tags import ORDER, Span
 lazy from bot.understanding.values.families import RANGE, family, is_plural
 lazy from bot.understanding.values.items import assignment_items
 lazy from bot.understanding.values.loose_dates import LooseDate, read_time
+lazy from bot.understanding.values.number_words import read_period
 lazy from bot.understanding.values.probes import Probe
 lazy from bot.understanding.values.slot import Job, Row
 lazy from documents.language.names_nouns import PLURALS
@@ -125,18 +126,19 @@ async def described_work(message: Message, guess: Guess) -> Reading | None:
     names = [span for span in spans if span.slot == own and span.fixed in {"", "all"}]
     typed = [message.text[span.start : span.end] for span in names]
     is_statement = bool(names) and not content_words(message.text[guess.request.start : names[0].start])
-    said = {span.tag for span in spans}
     if guess.family == NEW:
         titles = [content_words(each.title) for each in message.course.assignments]
         is_other = is_statement and all(content_words(name) in titles for name in typed)
     else:
-        is_whole = bool(names) and (is_statement or "points" in said) and not said.isdisjoint(_DATES)
+        dates = [message.text[span.start : span.end] for span in spans if span.tag in _DATES]
+        has_date = any(read_period(each) is None for each in dates)
+        is_whole = bool(names) and has_date and (is_statement or any(span.tag == "points" for span in spans))
         is_other = is_whole and all(_is_new(message, name) for name in typed)
     if not is_other:
         return None
     retagged = [replace(span, tag=other) if span in names else span for span in spans]
     reading = await message.reading(guess, CHANGE if guess.family == NEW else NEW, retagged)
-    return reading and replace(reading, probability=guess.probability)
+    return replace(reading, probability=guess.probability) if reading and reading.intent else None
 
 
 def _is_new(message: Message, name: str) -> bool:
