@@ -190,6 +190,19 @@ class LaterRequest:
 
 
 @dataclass(frozen=True, slots=True)
+class Replaced:
+    """The saved change that a correction takes the place of (bot.core.dialogs.replacements)."""
+
+    change: Change
+    rows: tuple[dict[str, str], ...]
+    """The words of its request."""
+    undoing: str = ""
+    """What the card says about its undo. Empty if the correction overwrites it, so that it needs none."""
+    effects: int = 0
+    """The digest of the effects of that undo."""
+
+
+@dataclass(frozen=True, slots=True)
 class Dialog:
     """A command that still needs input. It never contains a secret."""
 
@@ -248,12 +261,14 @@ class Dialog:
     """As in Reading."""
     suggested: str = ""
     """Words of the user's plain message, which the question for the missing text offers."""
+    replaces: Replaced | None = None
 
     @property
     def all_words(self) -> list[str]:
         """Also those of its other rows."""
         batch = self.batch or Batch((), ())
         rows = (self.words, *batch.open_rows, *(row.words for row in batch.checked))
+        rows += self.replaces.rows if self.replaces else ()
         return [
             *(word for row in rows for word in row.values()),
             *batch.left_out,

@@ -59,6 +59,10 @@ class Understanding(Protocol):
         """None if the line has no meaning for this user. A weak guess is never a command. Saves nothing."""
         ...
 
+    async def is_request(self, conversation: AnyChat, line: str, dialog: Dialog) -> bool:
+        """Whether the line is surely worded as one. It may be a password, so it stays in this process."""
+        ...
+
     async def card(self, conversation: AnyChat, dialog: Dialog) -> Reply | None:
         """The card for a dialog with an intent, if its command shows none. None if it saves nothing."""
         ...

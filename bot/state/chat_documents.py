@@ -18,6 +18,7 @@ from bot.core.chat_state import (
     NameQuestion,
     Practice,
     Prompt,
+    Replaced,
     Session,
     Settings,
     Shown,
@@ -48,7 +49,9 @@ NESTED: Final[Mapping[type, Mapping[str, type]]] = {
         "shown": Shown,
         "timing": Timing,
         "batch": Batch,
+        "replaces": Replaced,
     },
+    Replaced: {"change": Change},
     Batch: {"checked": Dialog},
 }
 """The fields that hold a dataclass, or a tuple of them."""

@@ -13,18 +13,20 @@ from bot.core.declarations.meanings import Sort
 from bot.core.declarations.understanding import Reading, Sense
 from bot.core.i18n import _
 from bot.core.messages import UNDO, Role
-from bot.core.turn.dialog_steps import awaited_text, unfinished
+from bot.core.turn.dialog_steps import awaited_text, has_other_targets, unfinished
 from bot.understanding.guess import CANCEL, FLOOR, STAFF_FLOOR, Guess
 from bot.understanding.intents import CORRECTION, NONE, QUESTION, Intent, Template, family, intents
 from bot.understanding.message import Message
 from bot.understanding.reported_speech import with_own_words
 from bot.understanding.tags import GENERAL_TAGS, NEW, OLD, Span
 from bot.understanding.unused import addition_in
+from bot.understanding.values import Source
+from bot.understanding.values.implied import assignment_names
 from bot.understanding.values.readers import SAME, TARGETS, meaning_of
 from bot.understanding.values.row_lists import listed_weights
 from bot.understanding.wording import frequent_words
 from documents.language.scripts import word_count
-from documents.language.words import LINKING_WORDS, split
+from documents.language.words import LINKING_WORDS, split, words_of
 
 LIKELY = 0.5
 SENTENCE_WORDS_MIN = 3
@@ -33,6 +35,12 @@ AT_CARD_MIN = 0.3
 STUDENTS, EDIT = "students", "edit"
 LISTS_OF_STUDENTS = {STUDENTS: {}, "outstanding": {"state": "outstanding"}, "behind": {"behind": "yes"}}
 """For each command, the conditions with which /students lists the same people."""
+_RETRACTING = words_of(
+    "no nope nah not wrong sorry oops whoops mean meant instead rather actually mistake bad typo mixed "
+    "should supposed make correction wait nein nee nicht falsch falsche falscher falsches ups meinte meine "
+    "gemeint statt stattdessen sondern lieber doch verwechselt vertippt"
+)
+_REPEATING = words_of("same forgot plus likewise ditto dasselbe gleiche vergessen")
 _IN_EVERY_LIST = frozenset({"assignment", "section", "search"})
 
 
@@ -80,6 +88,10 @@ async def correction_of(dialog: Dialog, message: Message, guess: Guess) -> Readi
         reading = replace(reading, sense=Sense.WRONG_ITEM)
     has_other_target = any(arg.name in changed and _names_something(arg) for arg in command.args)
     is_second_request = has_other_target and not (is_meant or guess.family == CORRECTION)
+    if asked and guess.is_sure and guess.family != CORRECTION:
+        is_second_request |= has_other_targets(
+            command, dialog, {name: word for name, word in reading.words.items() if word}
+        )
     return None if is_second_request else reading
 
 
@@ -150,7 +162,14 @@ async def _changed(
         _joining_list(command, dialog, span, has_values=has_values) if span in added else span
         for span in spans
     ]
-    reading = await replace(message, known_words=known, differences=dialog.differences).with_values(
+    retracts = _retracts(message.text, spans)
+    targets = {arg.name for arg in command.args if arg.is_word and meaning_of(arg).sort in TARGETS}
+    said, differences = {span.arg for span in spans if command.arg(span.arg)}, dialog.differences
+    if dialog.confirmed and message.recent.is_saved:
+        differences = differences if retracts or said & targets else {}  # "2 more days" come on top
+        if command.present and said & targets and said - targets - known.keys():
+            known = {name: word for name, word in known.items() if name in targets}  # another change
+    reading = await replace(message, known_words=known, differences=differences).with_values(
         Reading(Sense.ANSWER, 1.0, intent.name, command.page_title, command.name),
         guess,
         Template(command.name, {}),
@@ -167,15 +186,47 @@ async def _changed(
         # A text that was added to includes the feedback for somebody else.
         texts = (arg.name for arg in command.args if arg.rest and _is_text(arg))
         removed |= {name: "" for name in texts if f"{name}={given.get(name)}" in dialog.differences}
-    words = {**reading.words, **removed}
+    words = {**reading.words, **removed, **_renaming_texts(command, given, reading.words, message)}
     answer = Reading(Sense.ANSWER, 1.0, words=words, unused=reading.unused, more_rows=reading.more_rows)
-    answer = replace(answer, differences=reading.differences, suggested=reading.suggested)
+    answer = replace(answer, differences=reading.differences, suggested=reading.suggested, retracts=retracts)
     replaced = _replaced_targets(command, known, reading)
+    if replaced and said - targets:  # "Ben should have 12" takes nothing from Ada
+        answer = replace(answer, retracts=False)
     if any(span.arg in replaced and span.part != "more" for span in spans if span in added):
         answer = replace(answer, adds_rows=True)
     elif replaced and not dialog.confirmed:
         answer = replace(answer, unused=reading.unused + addition_in(message.text))
     return answer if spans or (removed and not reading.unused) else None
+
+
+def _renaming_texts(
+    command: Command, old: Mapping[str, str], new: Mapping[str, str], message: Message
+) -> dict[str, str]:
+    """Returns the texts that name the assignment before the correction, with the title of the new one."""
+    titles = {each.id: each.title for each in message.course.assignments}
+    wrong, right = old.get("assignment"), new.get("assignment", "")
+    if wrong == right or right not in titles:
+        return {}
+    renamed = {}
+    for arg in command.args:
+        if arg.rest and _is_text(arg) and (text := new.get(arg.name, "")):
+            words = split(text)
+            for name in reversed(assignment_names(Source(message.chat, message.course, text), ())):
+                if name.ids == (wrong,):
+                    before, after = text[: words[name.start].start], text[words[name.end - 1].end :]
+                    text = renamed[arg.name] = before + titles[right] + after
+    return renamed
+
+
+def _retracts(text: str, spans: Sequence[Span]) -> bool:
+    """The tagger reads "sorry, Ben" and "and Ben" alike. In doubt a message adds, which undoes nothing."""
+    wording = {
+        word.text for word in split(text) if not any(each.start <= word.start < each.end for each in spans)
+    }
+    names_old = any(span.tag == OLD or span.fixed == "other" for span in spans)
+    return (names_old or not wording.isdisjoint(_RETRACTING)) and not (
+        wording & _REPEATING or addition_in(text)
+    )
 
 
 def _as_options(command: Command, words: Mapping[str, str], spans: Sequence[Span]) -> dict[str, str]:
@@ -287,6 +338,8 @@ def _answers(
     if guess.is_sure and guess.intent.templates and guess.intent.templates[0].command == command.name:
         return asked is not None and not command.collects
     values = [span for span, arg in zip(spans, args, strict=True) if arg and not _is_text(arg)]
+    if guess.is_sure and guess.family != CORRECTION:  # any verb can look like a fixed value, such as "none"
+        values = [span for span in values if not span.fixed]
     rest = [
         word.text
         for word in message.tagged.inputs.words

@@ -23,6 +23,9 @@ class LazyReader:
     async def read(self, conversation: Chat, line: str, dialog: Dialog | None = None) -> Reading | None:
         return await (await self._loaded()).read(conversation, line, dialog)
 
+    async def is_request(self, conversation: Chat, line: str, dialog: Dialog) -> bool:
+        return line.count(" ") > 1 and await (await self._loaded()).is_request(conversation, line, dialog)
+
     async def card(self, conversation: Chat, dialog: Dialog) -> Reply | None:
         return await (await self._loaded()).card(conversation, dialog)
 

@@ -10,7 +10,7 @@ from bot.chat import Chat
 from bot.core.chat_state import Dialog
 from bot.core.declarations.roles import ADMINISTRATORS, STUDENTS
 from bot.core.declarations.understanding import Reading, Recent, Sense
-from bot.core.dispatch.plain_messages import NO_UNDO
+from bot.core.dispatch.readings import NO_UNDO
 from bot.core.i18n import _
 from bot.core.messages import Reply, Role
 from bot.core.parsing.stated_passwords import states_password
@@ -193,6 +193,15 @@ class Reader:
         requests = {name for name in allowed if family(name) != CORRECTION}
         whole, *parts = (Guess(each, True) for each in (tagged.whole(requests), *tagged.requests(requests)))
         return await _new_request(replace(message, text=text, tagged=tagged), whole, parts, None)
+
+    async def is_request(self, chat: Chat, line: str, dialog: Dialog) -> bool:
+        is_staff = Role.STUDENT not in chat.roles
+        situation = Situation((await read_course(chat)).words, is_staff, dialog.command)
+        tagged = await self._tag(chat, line, situation)
+        allowed = {name for name, intent in intents().items() if chat.roles & intent.roles}
+        guess = Guess(tagged.whole(allowed), is_staff)
+        usual = sum(word.text in frequent_words() for word in tagged.inputs.words if word.text.isalpha())
+        return usual > 1 and guess.probability_of(NONE, QUESTION) < 1 / 2 and not guess.may_have_password
 
     async def card(self, chat: Chat, dialog: Dialog) -> Reply | None:
         return await cards.card_for(chat, dialog)

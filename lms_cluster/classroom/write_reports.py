@@ -74,12 +74,15 @@ def presumed_report(declared: CommandType, data: Message, context: ApplyContext)
 
 
 def restored_by(undo_ids: Sequence[str]) -> lms.WriteReport:
-    """The sentences that say what the undoing of these writes restores."""
+    """The sentences that say what the undoing of these writes restores. Of a value that several have changed,
+    only the oldest counts."""
+    changes = [change for reversal in reversals_with(undo_ids) for change in stored_changes(reversal)]
+    oldest = {(change.kind.name, key): change for change in changes for key in change.earlier}
     restored = [
         each
-        for reversal in reversals_with(undo_ids)
-        for kind, earlier, _ in stored_changes(reversal)
-        for each in kind.describe(earlier)
+        for change in changes
+        if any(oldest[change.kind.name, key] is change for key in change.earlier)
+        for each in change.kind.describe(change.earlier)
     ]
     described = sentences_of(restored[:RESTORES_DESCRIBED_MAX])
     return lms.WriteReport(restores=described, restores_count=len(restored))

@@ -89,7 +89,10 @@ async def test_cancel_ends_it(chatting: Chatting) -> None:
 async def test_another_command_that_has_something_to_ask_leaves_it(chatting: Chatting) -> None:
     await chatting.sign_in("grace")
     await chatting.say("/grade S1")
-    assert await chatting.say("/note S2") == ["Cancelled /grade. Nothing was saved.", "What note?"]
+    assert await chatting.say("/note S2") == [
+        "Cancelled /grade. Nothing was saved. [Go back to it]",
+        "What note?",
+    ]
     assert await chatting.say("/feedback S1 bad") == [
         "Stopped: Note: S2. Nothing was saved. [Continue]",
         "Is that kind? [Say it] [Cancel]",
@@ -105,7 +108,7 @@ async def test_the_same_command_takes_its_place_without_a_word_unless_files_are_
     assert await chatting.say("/grade S1 18") == ["Done: grade S1 18 None"]
     await chatting.say("/remark S1", "page.txt")
     assert await chatting.say("/remark S2 good") == [
-        "Cancelled /remark. Nothing was saved.",
+        "Cancelled /remark. Nothing was saved. [Go back to it]",
         "Done: remark S2 good no files",
     ]
 

@@ -88,7 +88,7 @@ async def test_a_reply_leaves_what_is_under_way_only_for_a_question_of_its_own(c
     await chatting.say("/grade S2")
     assert await reply(chatting, "Well done.", to=shown) == ["Done: feedback S1 Well done."]
     assert await reply(chatting, "Too bad.", to=shown) == [
-        "Cancelled /grade. Nothing was saved.",
+        "Cancelled /grade. Nothing was saved. [Go back to it]",
         "Is that kind? [Say it] [Cancel]",
     ]
 

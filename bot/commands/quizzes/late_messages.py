@@ -18,7 +18,7 @@ from bot.chat import Chat
 from bot.client import Quiz
 from bot.core.declarations.understanding import Sense
 from bot.core.dispatch.distress import ESSAY_CHARACTERS_MIN
-from bot.core.dispatch.plain_messages import VERY_SURE
+from bot.core.dispatch.readings import VERY_SURE
 from bot.core.parsing.vocabulary import begins_as_question
 from documents.language.typed_text import ends_with_question_mark
 from protos.limits import LAST_MESSAGE_MS

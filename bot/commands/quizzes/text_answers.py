@@ -12,7 +12,7 @@ from bot.core import phrases
 from bot.core.declarations.listeners import KEEPS_ESSAY, KEEPS_TEXT
 from bot.core.declarations.understanding import Reading, Sense
 from bot.core.dispatch.distress import PERSONAL
-from bot.core.dispatch.plain_messages import SURE
+from bot.core.dispatch.readings import SURE
 from bot.core.i18n import AnyText, _, ngettext
 from bot.core.messages import Button, Reply
 from bot.core.richtext import lines

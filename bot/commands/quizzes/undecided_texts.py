@@ -26,7 +26,7 @@ from bot.core import phrases
 from bot.core.declarations.listeners import KEEPS_TEXT
 from bot.core.declarations.understanding import Reading, Sense
 from bot.core.dispatch.distress import ESSAY_CHARACTERS_MIN, PERSONAL
-from bot.core.dispatch.plain_messages import SURE, VERY_SURE, WORK_CHARACTERS_MIN
+from bot.core.dispatch.readings import SURE, VERY_SURE, WORK_CHARACTERS_MIN
 from bot.core.i18n import _
 from bot.core.messages import Button, Reply
 from bot.core.parsing.vocabulary import begins_as_question, is_short

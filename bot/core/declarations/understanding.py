@@ -1,9 +1,10 @@
 """What the core needs to know about a plain message. `bot.understanding` finds it out."""
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from enum import Enum, Flag, auto
 
+from bot.core.chat_state import Replaced
 from bot.core.messages import Subject
 
 PERIOD = "period:"
@@ -88,6 +89,12 @@ class Reading:
     """Words for the command's text that do not stand on their own. The bot asks, and offers them."""
     only_notifies: bool = False
     """A later request that only tells people about the one before, which concerns them."""
+    retracts: bool = False
+    """This correction says that the last request was wrong: "sorry, I meant Ben", unlike "and Ben"."""
+    replaces: Replaced | None = None
+
+    def with_rows(self, rows: Sequence[Mapping[str, str]]) -> Reading:
+        return replace(self, words=rows[0], more_rows=tuple(rows[1:]))
 
     @property
     def rows(self) -> tuple[Mapping[str, str], ...]:

@@ -10,7 +10,7 @@ from bot.core.command import Command
 from bot.core.declarations.arg_kinds import ButtonOption, DecidingArg, FilesArg, SecretArg, SkippableChoice
 from bot.core.declarations.args import Arg
 from bot.core.dialogs.cards import Cards
-from bot.core.dialogs.dialog_replies import Advance, DialogReplies, with_unused
+from bot.core.dialogs.dialog_replies import Advance, DialogReplies, with_notes
 from bot.core.dialogs.questions import Questions, choice_values
 from bot.core.dialogs.row_names import row_line
 from bot.core.dialogs.unfinished_rows import gap_in, so_far
@@ -136,7 +136,7 @@ class Asking:
         shows_unused = (
             arg.takes_content or command.grades or has_number or dialog.asks_on_card or dialog.rejected
         )
-        reply = with_unused(reply, dialog) if shows_unused else reply
+        reply = with_notes(reply, dialog) if shows_unused else reply
         if isinstance(arg, FilesArg):
             reply = await self._drafts.with_controls(command, dialog, reply)
         await self._replies.show_and_open(

@@ -246,6 +246,16 @@ class Cards:
         effects = self._effect_lines(preview, are_described=False)
         return lines(*effects or [_("Nothing was saved, because a part of what you saw no longer applies.")])
 
+    def about_undo(self, preview: Preview) -> str:
+        """Says what the undo before a correction restores."""
+        restored = [each for report in preview.reports for each in report.restores]
+        return lines(
+            _("This replaces your last change, which is undone:"),
+            *(each.with_times(self._conversation.calendar.absolute) for each in restored),
+            *phrases.and_more(sum(each.restores_count for each in preview.reports) - len(restored)),
+            *self._effect_lines(preview, are_described=False),
+        ).plain
+
     def _effect_lines(self, preview: Preview, *, are_described: bool) -> list[Content]:
         quotes, listed = [], []
         for effect in preview.effects:

@@ -103,7 +103,7 @@ class DialogReplies:
         rows = (answers, *card.buttons) if comes_first else (*card.buttons, answers)
         rows += (removals,) if removals else ()
         await self.suspended.drop()
-        card = with_unused(card, dialog)
+        card = with_notes(card, replace(dialog, asking=""))
         if dialog.resumed:
             card = card.with_line(_("This is your earlier draft. What you send now is added to it."))
         if error:
@@ -233,7 +233,10 @@ def _answers_about_secret(dialog: Dialog, preview: Preview) -> tuple[Button, But
     )
 
 
-def with_unused(reply: Reply, dialog: Dialog) -> Reply:
+def with_notes(reply: Reply, dialog: Dialog) -> Reply:
+    """Adds the change that the dialog undoes, and the words that it has not used."""
+    if dialog.replaces and dialog.replaces.undoing and (dialog.asks_on_card or not dialog.asking):
+        reply = replace(reply, brief=None).with_line(dialog.replaces.undoing)
     return reply.with_line(unused_line(dialog.unused)) if dialog.unused else reply
 
 

@@ -20,6 +20,7 @@ from bot.core.dialogs.cards import Cards, Drawn, Refusal
 from bot.core.dialogs.dialog_replies import DialogReplies
 from bot.core.dialogs.failures import Failures, log_reference
 from bot.core.dialogs.questions import Questions, keep_part
+from bot.core.dialogs.replacements import Replacements
 from bot.core.dialogs.unfinished_rows import gap_in
 from bot.core.dialogs.unused_words import not_acted_on
 from bot.core.dialogs.value_checks import ValueChecks
@@ -56,6 +57,7 @@ class DialogRunner(DialogReplies):
         self.checks = ValueChecks(conversation, self.forms, secrets)
         self.failures = Failures(conversation, self, self.advance, self.asking, secrets, now)
         self._batches = Batches(conversation, self, self.advance, self.failures)
+        self._replacements = Replacements(conversation, self, self.advance)
         self.reports_bad_values = True
         """Whether a BadValue that ends the command is shown to the user. Otherwise it is raised."""
         self._without_card = ""
@@ -179,6 +181,11 @@ class DialogRunner(DialogReplies):
         self, dialog: Dialog, error: AnyText, arg: Arg | None, given: Sequence[Arg], refusal: Refusal | None
     ) -> None:
         command = self._registry.commands[dialog.command]
+        if dialog.replaces and not dialog.confirmed:
+            dialog = await self._replacements.with_undoing(command, dialog, dialog.replaces)
+        elif dialog.replaces and dialog.replaces.undoing:
+            await self._replacements.run(command, dialog, dialog.replaces)
+            return
         if dialog.batch and not dialog.batch.open_rows:
             await self._batches.finish(command, dialog, dialog.batch, error)
             return
@@ -308,14 +315,14 @@ class DialogRunner(DialogReplies):
             # Nobody has confirmed the earlier card. Its buttons work again.
             self.set_open(dialog)
         else:
-            dialog = replace(drawn.dialog, confirmed=True)
+            dialog = replace(drawn.dialog, confirmed=True, replaces=None)
             if PREPARED in dialog.words:
                 repeatable.save(self._conversation, self.with_send_times(dialog))
             self._without_card = dialog.request_id
             await self.advance(dialog, error or (refusal.why if refusal else ""))
 
     async def _has_form_confirmed(self, command: Command, drawn: Drawn) -> bool:
-        if self._conversation.incoming.form is None:
+        if self._conversation.incoming.form is None or drawn.dialog.replaces:
             return False
         return drawn.only_repeats_form or (
             drawn.is_harmless and await self.forms.shows_stored_values(command, drawn.dialog)

@@ -11,11 +11,11 @@ from bot.core.richtext import plain
 from bot.core.sentences import CommandName
 from bot.core.turn import repeatable
 from bot.core.turn.conversation import ChatConversation
-from bot.core.turn.dialog_steps import awaited_text, without_card
+from bot.core.turn.dialog_steps import FOLLOW_UP, awaited_text, without_card
 
 
 class SuspendedDialog:
-    """It ends if it waits for a free text, or if the other command asks for input."""
+    """It ends if it waits for a free text, or if the other command asks for input. A button reopens it."""
 
     def __init__(self, conversation: ChatConversation, secrets: dict[str, str]) -> None:
         self._conversation = conversation
@@ -73,12 +73,10 @@ class SuspendedDialog:
             return
         text = _("Cancelled {command}. Nothing was saved.", command=CommandName(f"/{dialog.command}"))
         reply = Reply(plain(text), is_about_earlier=True)
-        if _is_filled_form(dialog) and chat.signed_in and dialog.username == chat.username:
-            way_back = repeatable.button(chat, _("Go back to it"), without_card(dialog))
+        has_input = dialog.words or dialog.files or dialog.unclear or dialog.rejected or dialog.periods
+        if has_input and chat.signed_in and dialog.username == chat.username:
+            # With an intent it saves nothing without a card, and is deleted after a day.
+            kept = replace(without_card(dialog), intent=dialog.intent or FOLLOW_UP, confirmed=False)
+            way_back = repeatable.button(chat, _("Go back to it"), kept)
             reply = replace(reply, buttons=((way_back,),))
         await chat.send(reply)
-
-
-def _is_filled_form(dialog: Dialog) -> bool:
-    """Whether its form was sent, and only the card is open. The page then no longer has what was typed."""
-    return bool(dialog.shown.form) and not dialog.confirmed and (not dialog.asking or dialog.asks_on_card)

@@ -1,15 +1,74 @@
-"""Applies a correction to the rows of a request. Most requests have one."""
+"""Applies a correction to the open or the last request. Most requests have one row."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
-from bot.core.chat_state import Dialog
+from bot.core.chat_state import Dialog, Replaced
 from bot.core.command import Command
 from bot.core.declarations.understanding import Reading, Sense
+from bot.core.dialogs.replacements import IS_NEW
+from bot.core.dispatch.readings import read
+from bot.core.dispatch.starter import CommandStarter
+from bot.core.i18n import _
 from bot.core.turn import dialog_steps as steps
+from bot.core.turn.conversation import ChatConversation
 
 CHANGES = frozenset({Sense.ANSWER, Sense.WRONG_ITEM})
+CORRECTIONS = frozenset({Sense.WRONG_ITEM, Sense.WRONG_COMMAND})
 Rows = Sequence[Mapping[str, str]]
+
+
+async def read_after_last(chat: ChatConversation, starter: CommandStarter, line: str) -> Reading | None:
+    """The line may repeat the last request with other values: "and for hw3?", "sorry, I meant hw3"."""
+    recent = chat.recent
+    if (last := recent.request) is None:
+        return await read(chat, line)
+    command = chat.registry.commands[last.command]
+    ended = steps.with_notes(starter.new_dialog(command, last.intent), last)
+    ended = replace(ended, words=dict(last.rows[-1]), confirmed=True)
+    reading = await read(chat, line, ended)
+    if reading is None or reading.sense not in {Sense.ANSWER, *CORRECTIONS}:
+        return reading
+    if reading.sense is Sense.WRONG_COMMAND:
+        return last.question or await read(chat, line)
+    corrected = await read_rows(chat, ended, last.rows, line, reading)
+    rows: Rows = [row for row in corrected if not (recent.is_saved and row in last.rows)]
+    if not rows and last.more_rows:  # a further target gets only what all rows have had
+        differing = steps.differing(command, last.rows)
+        shared = {name: word for name, word in last.words.items() if name not in differing}
+        rows, corrected = corrected_rows(command, [shared], [only_changes(reading, ended)]), ()
+    if not rows:
+        return await read(chat, line)
+    new = replace(
+        last.with_rows(rows),
+        intent=last.intent or (steps.INSTEAD if recent.is_saved else steps.FOLLOW_UP),
+        unused=reading.unused,
+        rest=reading.rest,
+        differences=reading.differences,
+        suggested=reading.suggested,
+    )
+    return _after_saved(chat, last, new, corrected if reading.retracts else ()) if recent.is_saved else new
+
+
+def _after_saved(chat: ChatConversation, last: Reading, new: Reading, corrected: Rows) -> Reading:
+    """`new` has the rows that are not saved yet. `corrected` are all rows, if they replace the saved ones."""
+    change = next((each for each in chat.state.changes[-1:] if each.command == last.command), None)
+    if not (corrected and change and change.undo_ids):
+        chat.line_below = chat.line_below or str(IS_NEW)
+        return new
+    replaced = Replaced(change, tuple(map(dict, last.rows)))
+    if steps.overwrites(chat.registry.commands[last.command], last.rows, corrected):
+        return new if last.more_rows else replace(new, replaces=replaced)
+    both = replace(new, label=_("Keep both"))
+    return replace(new.with_rows(corrected), replaces=replaced, others=[both])
+
+
+async def read_rows(chat: ChatConversation, dialog: Dialog, rows: Rows, line: str, reading: Reading) -> Rows:
+    """Returns the rows after the line. `reading` is the line as a correction of `dialog`."""
+    readings = [only_changes(reading, dialog)]
+    if len(rows) > 1:
+        readings = [await read(chat, line, replace(dialog, words=dict(row))) or reading for row in rows]
+    return corrected_rows(chat.registry.commands[dialog.command], rows, readings)
 
 
 def only_changes(reading: Reading, dialog: Dialog) -> Reading:

@@ -14,9 +14,12 @@ from bot.core.dialogs.answers import OLD_BUTTON, AnswerHandler
 from bot.core.dialogs.dialog_runner import DialogRunner
 from bot.core.dialogs.failures import SESSION_ENDED
 from bot.core.dispatch import distress, held_lines, moves
+from bot.core.dispatch.dialog_lines import DialogLines
 from bot.core.dispatch.guesses import Guesses
-from bot.core.dispatch.plain_messages import EXPIRED, PlainMessages
+from bot.core.dispatch.plain_messages import PlainMessages
 from bot.core.dispatch.prompts import call_as_shown
+from bot.core.dispatch.readings import read
+from bot.core.dispatch.sent_files import EXPIRED
 from bot.core.dispatch.starter import CommandStarter
 from bot.core.dispatch.suggestions import suggest
 from bot.core.drafts.drafts import Drafts, draft_with, with_edited_files, with_edited_text
@@ -79,7 +82,8 @@ class Dispatcher:
         self._runner = DialogRunner(conversation, secrets, now)
         self._answers = AnswerHandler(conversation, self._runner, secrets)
         self._starter = CommandStarter(conversation, self._runner, self._answers, now)
-        self._plain = PlainMessages(conversation, self._runner, self._answers, self._starter, now)
+        self._plain = PlainMessages(conversation, self._runner, self._starter, now)
+        self._lines = DialogLines(self._plain, self._answers)
 
     async def dispatch(self) -> None:
         asked_secret = self._starter.asks_secret()
@@ -226,7 +230,7 @@ class Dispatcher:
         elif not is_answer and self._replies_with_attachments():
             await self._starter.start(parser.parse_button(self._on_reply), expired)
         elif dialog is not None and self._starter.asks_secret():
-            await self._plain.during(dialog, line)
+            await self._lines.handle(dialog, line)
         elif is_command and (has_password or not self._may_answer_with_slash(line)):
             await self._unknown_line(line)
         elif prompt := await held_lines.prompt_for(self._conversation, self._runner):
@@ -260,7 +264,7 @@ class Dispatcher:
         elif dialog is not None and not line and self._sends_corrected_file(dialog):
             await self._starter.start(parser.parse_button(dialog.command), expired)
         elif dialog is not None:
-            await self._plain.during(dialog, line)
+            await self._lines.handle(dialog, line)
         elif not has_slash:
             await self._plain.handle(line, expired)
         elif not await self._plain.takes_with_slash(line):
@@ -269,7 +273,7 @@ class Dispatcher:
     async def _answer_earlier(self, prompt: Prompt, line: str) -> None:
         if draft := held_lines.draft_of(self._conversation, prompt):
             self._runner.suspended.suspend()
-            await self._plain.during(draft.out_of_sight(), line)
+            await self._lines.handle(draft.out_of_sight(), line)
             await self._starter.resume_dialog()
         elif prompt.call and not self._incoming.files:
             await self._starter.answer(call_as_shown(prompt), line)
@@ -334,7 +338,7 @@ class Dispatcher:
         if command is not None and not command.begun_by_question:
             await self._starter.answer(self._on_reply, line, expired)
             return
-        reading = await self._plain.read(line)
+        reading = await read(self._conversation, line)
         is_remark = reading is not None and reading.sense in {Sense.REMARK, Sense.SECRET}
         if self._on_reply == AMBIGUOUS and not is_remark:
             await self._runner.refuse(

@@ -67,6 +67,12 @@ async def prompt_for(conversation: ChatConversation, runner: DialogRunner) -> Pr
     return None
 
 
+def hold(conversation: ChatConversation, label: str, prompt: Prompt) -> Button:
+    """Keeps the line, and returns the button that passes it to the prompt."""
+    conversation.outcome.holds_line = True
+    return Button(label, f"{USE_LINE}:{steps.message_tag(conversation.incoming)}:{prompt.key}")
+
+
 def _keeping_text(earlier: Prompt, current: Prompt) -> Prompt | None:
     """A text for a quiz must not wait for a button, because the quiz can close. The user can remove it."""
     if earlier.call.endswith(KEEPS_TEXT):
@@ -87,10 +93,7 @@ def _can_take(conversation: ChatConversation, prompt: Prompt) -> bool:
 async def _ask(conversation: ChatConversation, runner: DialogRunner, earlier: Prompt) -> None:
     incoming, current = conversation.incoming, conversation.prompts[-1]
     choices = {each.key: each for each in (earlier, current) if _can_take(conversation, each)}
-    buttons = [
-        Button(await _label(conversation, each), f"{USE_LINE}:{steps.message_tag(incoming)}:{key}")
-        for key, each in choices.items()
-    ]
+    buttons = [hold(conversation, await _label(conversation, each), each) for each in choices.values()]
     line = without_passwords(conversation, incoming.text.strip())
     text = _(
         "I have not used “{text}” yet, because the chat may have moved on while you wrote it.",
@@ -100,7 +103,6 @@ async def _ask(conversation: ChatConversation, runner: DialogRunner, earlier: Pr
     next_step = _("Press a button to use it.")
     if len(buttons) == 1:
         next_step = _("If it is for something else, open that first, and send it again.")
-    conversation.outcome.holds_line = True
     await runner.refuse(f"{text} {next_step}", *buttons)
 
 

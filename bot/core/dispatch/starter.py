@@ -129,12 +129,14 @@ class CommandStarter:
             await self._runner.refuse(error, *(self.teach_buttons() if may_teach else ()))
             await self.ask_secret_again()
             return
+        replaced = self._dialog.replaces if self._dialog and self._is_form_of(self._dialog) else None
         await self._suspend_dialog(command, given.words, code=code)
         if given.surplus:
             await self._runner.send(_("I ignored the password in that line. I will ask for it."))
         message = "" if code or takes_secret else self._incoming.message
-        dialog = self.new_dialog(command, reading.intent if reading else "", suffix)
-        dialog = replace(dialog, message=message, unused=given.unused)
+        intent = reading.intent if reading else steps.INSTEAD if replaced else ""
+        dialog = self.new_dialog(command, intent, suffix)
+        dialog = replace(dialog, message=message, unused=given.unused, replaces=replaced)
         if reading is not None:
             dialog = steps.with_rows(command, steps.with_notes(dialog, reading), reading.rows)
         if command.has_given(InPlaceOption, given.words):
@@ -182,7 +184,9 @@ class CommandStarter:
                 draft.with_timing(pressed_at=draft.timing.pressed_at or dialog.timing.made_at)
             )
         else:
-            await self._runner.advance(dialog, arg=steps.awaited_text(command, dialog), given=given)
+            is_open = dialog.is_offer and dialog.asking not in dialog.words
+            asked = command.arg(dialog.asking) if is_open else steps.awaited_text(command, dialog)
+            await self._runner.advance(dialog, arg=asked, given=given)
         await self.resume_dialog()
 
     async def _suspend_dialog(
@@ -197,13 +201,17 @@ class CommandStarter:
         if dialog is None:
             return
         self._runner.suspended.suspend()
-        is_own_form = self._incoming.form is not None and self._incoming.pressed_on == dialog.shown.card
-        if dialog.command == command.name and (is_own_form or not _loses_input(command, dialog, words)):
+        if dialog.command == command.name and (
+            self._is_form_of(dialog) or not _loses_input(command, dialog, words)
+        ):
             self._runner.suspended.dialog = None
         elif dialog.command == command.name or code:
             await self._runner.suspended.drop()
         elif not access.signs_in(command):  # its question for the password drops the dialog
             await self._runner.suspended.end_free_text()
+
+    def _is_form_of(self, dialog: Dialog) -> bool:
+        return self._incoming.form is not None and self._incoming.pressed_on == dialog.shown.card
 
     async def resume_dialog(self) -> None:
         if self._runner.suspended.dialog is not None:

@@ -14,6 +14,7 @@ from bot.core.chat_state import Batch, Dialog, NameQuestion, TextPart
 from bot.core.command import Command
 from bot.core.declarations.arg_kinds import (
     CHANGE,
+    DecidingArg,
     FilesArg,
     InPlaceOption,
     PasswordArg,
@@ -24,9 +25,11 @@ from bot.core.declarations.args import Arg
 from bot.core.declarations.collecting import SENT_AT
 from bot.core.declarations.confirmation import AMENDMENTS, PREPARED
 from bot.core.declarations.inputs import Kind
+from bot.core.declarations.meanings import Sort
 from bot.core.declarations.understanding import PERIOD, Reading
 from bot.core.i18n import ngettext
 from bot.core.messages import FileRef, Incoming
+from bot.core.references import is_item_id
 from bot.core.turn import form_rows
 
 LIFETIME_SECONDS = 600.0
@@ -182,6 +185,21 @@ def differing(command: Command, rows: Sequence[Mapping[str, str]]) -> tuple[str,
     return tuple(arg.name for arg in command.args if len({row.get(arg.name) for row in rows}) > 1)
 
 
+def overwrites(command: Command, old: Sequence[Mapping[str, str]], new: Sequence[Mapping[str, str]]) -> bool:
+    """Whether the new rows set all that the old ones have set, for the same people, items and days."""
+
+    def is_kept(arg: Arg, before: str, after: str) -> bool:
+        is_group = arg.declared_meaning and arg.declared_meaning.sort in {Sort.SECTION, Sort.WEEK}
+        is_target = arg.people or is_group or arg.kind is Kind.DAY or is_item_id(before)
+        return before == after if is_target else bool(after or not before or isinstance(arg, DecidingArg))
+
+    return len(old) == len(new) and all(
+        is_kept(arg, before.get(arg.name, ""), after.get(arg.name, ""))
+        for before, after in zip(old, new, strict=True)
+        for arg in command.args
+    )
+
+
 def with_rows(command: Command, dialog: Dialog, rows: Sequence[Mapping[str, str]]) -> Dialog:
     """Makes the dialog the first of the rows. A draft and a typed secret are for one row only."""
     if not (names := differing(command, rows)):
@@ -194,7 +212,9 @@ def with_rows(command: Command, dialog: Dialog, rows: Sequence[Mapping[str, str]
 
 def next_row(before: Dialog, batch: Batch | None) -> Dialog:
     """A new request of the same command, with the same files and no words."""
-    row = replace(instead_of(before, before.command, {}), differences=before.differences)
+    row = replace(
+        instead_of(before, before.command, {}), differences=before.differences, replaces=before.replaces
+    )
     return replace(row, intent=before.intent or INSTEAD, unused=before.unused, effects=None, batch=batch)
 
 
@@ -244,6 +264,7 @@ def fill(dialog: Dialog, arg: Arg, word: str, secrets: dict[str, str], message: 
 def with_notes(dialog: Dialog, reading: Reading) -> Dialog:
     """Keeps what later questions and corrections need to know about the reading."""
     differences = {**dialog.differences, **reading.differences}
+    dialog = replace(dialog, replaces=reading.replaces or dialog.replaces)
     return replace(dialog, suggested=reading.suggested or dialog.suggested, differences=differences)
 
 
@@ -399,6 +420,12 @@ def has_targets(command: Command, dialog: Dialog) -> bool:
     """Whether it is known what the command acts on, and for whom."""
     targets = (*command.args[:1], *(arg for arg in command.args if arg.people and arg.required))
     return not dialog.unclear and all(arg.name in dialog.words for arg in targets)
+
+
+def has_other_targets(command: Command, dialog: Dialog, words: Mapping[str, str]) -> bool:
+    """Whether the words are about another item or other people than the dialog."""
+    names = {arg.name for arg in (*command.args[:1], *(arg for arg in command.args if arg.people))}
+    return any(words[name] != dialog.words[name] for name in names & words.keys() & dialog.words.keys())
 
 
 def next_missing(command: Command, dialog: Dialog, secrets: Mapping[str, str]) -> Arg | None:

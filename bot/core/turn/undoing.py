@@ -21,14 +21,17 @@ def note_change(chat: AnyChat, command: str, writes: Sequence[WriteReport]) -> B
     made = [each for each in writes if not each.unchanged]
     if not made or command == UNDO or not chat.incoming.private:
         return None
-    ids = tuple(dict.fromkeys(each.undo_id for each in made))
+    # A correction and the change that it has overwritten are one change.
+    replaced = [chat.running.replaces.change] if chat.running and chat.running.replaces else []
+    overwritten = (id_ for each in replaced for id_ in each.undo_ids)
+    ids = tuple(dict.fromkeys((*(each.undo_id for each in made), *overwritten)))
     change = Change(
         command,
         ids if all(ids) and len(ids) <= UNDO_IDS_MAX else (),
         next((str(each.final) for each in made if each.final), ""),
     )
     # A retry reports the same writes again.
-    earlier = [each for each in chat.state.changes if each != change]
+    earlier = [each for each in chat.state.changes if each not in {change, *replaced}]
     chat.state = replace(chat.state, changes=(*earlier, change)[-CHANGES_MAX:])
     return Button(_("Undo"), f"{UNDO}:change={change.key}") if change.undo_ids else None
 

@@ -47,6 +47,8 @@ def _moment(slot: Slot, words: str) -> datetime | None:
 async def _stored(slot: Slot) -> datetime | None:
     """The date that the command would replace, for the target of this row."""
     client, subject = slot.chat.lms, slot.subject
+    if (added := slot.added_before) and (result := _moment(slot, slot.earlier)):
+        return result.astimezone(slot.chat.calendar.course_zone) - timedelta(seconds=float(added))
     if slot.job.command.present:
         return _moment(slot, await slot.stored())
     if arguments.is_item_id(subject, "P"):

@@ -97,13 +97,13 @@ def named_person(source: Source, command: Command, spans: Sequence[Span]) -> lis
 
 
 async def shown_assignment(job: Job) -> Row:
-    """What staff say below a single assignment is about that: "give these three until Friday"."""
+    """What is said below a single assignment is about that: "give these three until Friday"."""
     source, arg = job.source, _assignment_arg(job.command)
     shown = [each for each in source.recent.items if each.startswith("A")]
     if arg is None or not arg.required or arg.people or source.words or len(shown) != 1:
         return {}
     said = {span.arg for span in job.spans} - GENERAL_TAGS
-    if source.chat.role is Role.STUDENT or not said or arg.name in said:
+    if job.command.collects or not said or arg.name in said:
         return {}
     if any(
         shown[0] not in name.ids

@@ -67,6 +67,8 @@ def by_difference(slot: Slot, stored: Decimal | None) -> list[str]:
     card's own difference: "no, 3 more", unlike "raise it by one"."""
     text = slot.job.source.text
     on_card = read_number(slot.earlier.partition("/")[0])
+    if slot.added_before and on_card is not None:
+        stored = on_card - Decimal(slot.added_before)
     is_anew = not slot.earlier or (slot.has_other_target and stored is not None)
     if stored is None or not (is_anew or slot.earlier_difference):
         return _changed(slot, on_card)

@@ -150,7 +150,15 @@ class Slot:
         """Whether the correction names another item or other people than its request."""
         words, (first, *others) = self.job.source.words, self.job.command.args
         targets = (arg.name for arg in (first, *(arg for arg in others if arg.people)) if arg is not self.arg)
-        return any(name in words and self.row.get(name) != words[name] for name in targets)
+        return any(
+            name in words and not {*self.row.get(name, "").split(",")} <= {*words[name].split(",")}
+            for name in targets
+        )
+
+    @property
+    def added_before(self) -> str:
+        """What the corrected request has added for the same target. It may be saved, and counts no more."""
+        return "" if self.has_other_target else self.earlier_difference
 
     def as_sum(self, words: list[str], difference: str) -> list[str]:
         """Notes that these values are the stored one plus the difference, and returns them."""

@@ -17,7 +17,7 @@ from bot.adapters.console.output import Output, TextPrinter
 from bot.adapters.telegram import rate_limits
 from bot.commands.registry import build_registry
 from bot.core.dates import Calendar
-from bot.core.dispatch import plain_messages
+from bot.core.dispatch import ended_prompts
 from bot.core.engine import Engine
 from bot.core.memory.shown_answers import ShownAnswers
 from bot.state.attempts import NodeAttempts
@@ -181,7 +181,7 @@ def service(request) -> str:
 async def visitor(service, classroom, clock, tmp_path, monkeypatch):
     monkeypatch.setattr(rate_limits, "IN_A_SECOND", 1000)
     monkeypatch.setattr(rate_limits, "CHAT_AT_ONCE", 1000)
-    monkeypatch.setattr(plain_messages, "END_CHECK_SECONDS", 120)
+    monkeypatch.setattr(ended_prompts, "END_CHECK_SECONDS", 120)
     monkeypatch.setattr(serving, "run_adapter", partial(serving.run_adapter, clock=clock.seconds))
     async with SERVICES[service](classroom.client, clock, tmp_path) as user:
         yield user

@@ -1,0 +1,83 @@
+"""Lets a correction take the place of a saved change: "wrong Chen, I meant Wei".
+
+One card shows the undo and the new write. They are two writes, and the undo comes first, because they may
+concern the same values. If either fails, a button offers what is missing.
+"""
+
+from contextlib import suppress
+from dataclasses import replace
+
+from bot.core.bad_values import BadValue
+from bot.core.chat_state import Dialog, Replaced
+from bot.core.command import Command
+from bot.core.declarations.confirmation import PREPARED
+from bot.core.dialogs.cards import Cards
+from bot.core.dialogs.dialog_replies import Advance, DialogReplies
+from bot.core.errors import LmsError
+from bot.core.i18n import N_, _
+from bot.core.messages import UNDO
+from bot.core.previews.effects import Preview
+from bot.core.turn import dialog_steps as steps
+from bot.core.turn import repeatable
+from bot.core.turn.conversation import ChatConversation
+
+IS_NEW = N_("Your last request is saved already. This is a new one.")
+
+
+class Replacements:
+    def __init__(self, conversation: ChatConversation, replies: DialogReplies, advance: Advance) -> None:
+        self._chat = conversation
+        self._replies = replies
+        self._advance = advance
+
+    async def with_undoing(self, command: Command, dialog: Dialog, replaced: Replaced) -> Dialog:
+        """Notes what the card has to say. Raises LmsError if the nodes do not answer."""
+        if steps.overwrites(command, replaced.rows, steps.rows_of(command, dialog)):
+            return replace(dialog, replaces=replace(replaced, undoing=""))
+        undo = self._chat.running = _undo(dialog, replaced)
+        cards = Cards(self._chat, {})
+        try:
+            preview = Preview.sum_of((await cards.draw(self._chat.registry.commands[UNDO], undo)).previews)
+        except LmsError as error:
+            if error.code in steps.MAY_BE_SAVED:
+                raise
+            self._chat.line_below = self._chat.line_below or f"{error.message} {IS_NEW}"
+            return replace(dialog, replaces=None)
+        finally:
+            self._chat.running = dialog
+        shown = replace(replaced, undoing=cards.about_undo(preview), effects=preview.safe_digest)
+        return replace(dialog, replaces=shown)
+
+    async def run(self, command: Command, dialog: Dialog, replaced: Replaced) -> None:
+        """Raises BadValue and LmsError before the undo, if the new write would be refused."""
+        chat, new = self._chat, replace(dialog, replaces=None)
+        current = await self._redrawn(command, dialog)
+        if replaced.change in chat.state.changes:
+            await self._advance(replace(_undo(dialog, replaced), confirmed=True, effects=replaced.effects))
+        if replaced.change in chat.state.changes:
+            again = replace(steps.new_request(new), confirmed=False)
+            await self._offer(_("Your correction is not saved yet."), _("Continue"), again)
+            return
+        if (current.words, current.effects) == (new.words, new.effects) and not new.batch:
+            # The user has agreed to the undo, so what that alters in the new write needs no further card.
+            with suppress(BadValue, LmsError):
+                new = await self._redrawn(command, new)
+        await self._advance(new)
+        if chat.outcome.is_last_refused:
+            first = replace(steps.next_row(new, None), words=replaced.rows[0], unused=())
+            first = steps.with_rows(command, first, replaced.rows)
+            await self._offer(_("Your earlier change is undone."), _("Make it again"), first)
+
+    async def _redrawn(self, command: Command, dialog: Dialog) -> Dialog:
+        """Returns the dialog with the input and the effects that its card would have now."""
+        self._chat.running = dialog
+        return (await Cards(self._chat, {}).draw(command, dialog)).dialog
+
+    async def _offer(self, text: str, label: str, dialog: Dialog) -> None:
+        self._chat.running = None
+        await self._replies.refuse(text, repeatable.button(self._chat, label, dialog))
+
+
+def _undo(dialog: Dialog, replaced: Replaced) -> Dialog:
+    words = {"change": replaced.change.key, PREPARED: " ".join(replaced.change.undo_ids)}
+    return replace(steps.instead_of(dialog, UNDO, words), intent="", files=())
