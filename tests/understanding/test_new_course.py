@@ -28,6 +28,9 @@ async def test_each_person_gets_their_own_user_name(admin: Person, say: Say) -> 
         "[display_name: Ann Lee al@x.example] [display_name: Bo Park] [username: bp]@x.example": "al bp",
         "[username: al] for [display_name: Ann Lee], [username: bp] for [display_name: Bo Park]": "al bp",
         "[display_name: Ann Lee] ([username: ALee], al@x.example)": "alee",
+        "[display_name: Ann Lee], username al": "al",
+        "account [display_name: al] for [display_name: Ann Lee]": "al",
+        "[display_name: Ann Lee], who needs a login now": "ann.lee",
         "al@x.example [display_name: Ann Lee]": "al",
     }
     for people, usernames in meant.items():
@@ -72,6 +75,7 @@ async def test_a_zone_is_named_by_a_place(staff: Person, say: Say) -> None:
     ("typed", "meant"),
     [
         ("all problem sets", "1 2 3"),
+        ("a problem set", "1 2 3"),
         ("every pset", "1 2 3"),
         ("sets 2 to 7", "2 3"),
         ("problem sets 1 and 3", "1 3"),
@@ -153,7 +157,7 @@ async def test_a_series_gets_a_date_for_each_member(staff: Person, say: Say) -> 
     await staff.say('/newassignment "Lab 1" 10 "13 Nov" Solve.')
     await staff.press("Confirm")
     meant = {
-        "[title: labs 2 to 4] are due [due: every Friday]": "Lab 2 20 Nov, Lab 3 27 Nov, Lab 4 4 Dec",
+        "[title: labs 2] to 4 are due [due: every Friday]": "Lab 2 20 Nov, Lab 3 27 Nov, Lab 4 4 Dec",
         "[title: two journals], every other week from [due: 9 Nov]": "Journal 1 9 Nov, Journal 2 23 Nov",
         "[title: Exercises 1-5] due [due: 9 Nov]": "Exercises 1-5 9 Nov",
     }

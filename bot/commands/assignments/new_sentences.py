@@ -33,10 +33,21 @@ _WEEKLY = re.compile(
 _FORTNIGHTLY = re.compile(r"every (?:other|second|two|2)|biweekly|fortnight|alle (?:zwei|2)", re.IGNORECASE)
 
 
+def _with_whole_ranges(text: str, spans: list[Span]) -> list[Span]:
+    """The title "labs 2" goes on with "to 7"."""
+    for each in RANGE.finditer(text):
+        titles = (span for span in spans if span.tag == "title" and span.start < each.start() <= span.end + 1)
+        title = next(titles, None)
+        if title and title.end < each.end() and is_plural(folded(text[title.start : each.start()].strip())):
+            others = [span for span in spans if span.end <= title.start or each.end() <= span.start]
+            spans = [*others, replace(title, end=each.end())]
+    return spans
+
+
 async def with_plain_days(probe: Probe, spans: list[Span]) -> list[Span]:
     """Takes "every" and "from 6 to 8pm" out of the dates. `complete_work` reads these words."""
     text, found = probe.source.text, []
-    for span in spans:
+    for span in _with_whole_ranges(text, spans):
         every = _EVERY.match(text, span.start) if span.tag in _DATES else None
         found.append(replace(span, start=every.end()) if every and every.end() < span.end else span)
     if len(all_hours := list(_HOURS.finditer(probe.source.free_text(())))) != 1:

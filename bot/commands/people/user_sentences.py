@@ -11,21 +11,27 @@ lazy from bot.understanding.values.probes import Probe
 lazy from bot.understanding.values.slot import Job, Row
 
 _ADDRESS = re.compile(r"(?<![\w.+-])[\w.+-]+@[\w-]+(?:\.[\w-]+)+")
+_LABELLED = re.compile(
+    r"(?<!\ba )(?<!\bno )\b(?i:user ?name|login|netid|benutzername|account(?= \S+ for ))(?: is|:)? "
+    r"([a-z][\w.-]*\w)(?=[,;)]|\.?$| for | and )"
+)
 _NAME = re.compile(r"\b(?!and |und )\w(?:(?! (?:and|und|&) )[^,;\n<(|])*(?<=[\w.])")
 _TITLES = frozenset({"dr", "prof", "professor", "mr", "mrs", "ms"})
 
 
 async def with_each_person(probe: Probe, spans: list[Span]) -> list[Span]:
-    """An address is a user name, whatever its tags. A list of names in one span is divided."""
+    """Finds the addresses and labelled user names, which a proposal must not replace. Divides a list."""
     text = "" if names_password(probe.source.text) else probe.source.free_text(())
-    addresses = [Span("username", *each.span()) for each in _ADDRESS.finditer(text)]
-    found, free = list(addresses), probe.source.free_text(addresses)
+    places = [each.span() for each in _ADDRESS.finditer(text)]
+    places += (each.span(1) for each in _LABELLED.finditer(text))
+    logins = [Span("username", *place) for place in places]
+    found, free = list(logins), probe.source.free_text(logins)
     for span in spans:
         if span.tag == "display_name":
             names = list(_NAME.finditer(free, span.start, span.end))
             is_inverted = len(names) == 2 and " " not in names[0][0] and free[names[0].end()] == ","
             found += [span] if is_inverted else [Span(span.tag, *name.span()) for name in names]
-        elif all(span.end <= each.start or each.end <= span.start for each in addresses):
+        elif all(span.end <= each.start or each.end <= span.start for each in logins):
             found.append(span)
     return sorted(found, key=lambda span: span.start)
 

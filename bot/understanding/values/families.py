@@ -11,7 +11,7 @@ RANGE = re.compile(
     r"(?P<first>\d\d?) ?(?:to|through|thru|bis|-|–) ?(?:[^\W\d]+ ?){0,2}(?P<last>\d\d?)\b", re.IGNORECASE
 )
 _ANY_WORK = words_of("assignments deadlines dates drafts things items ones others alles")
-_QUANTIFIERS = words_of("all both every each any other alle allen beide jede jeden jedes")
+_QUANTIFIERS = words_of("a an all both every each any other alle allen beide jede jeden jedes")
 _COMING = words_of("remaining upcoming future rest next restlichen kommenden naechsten")
 
 
