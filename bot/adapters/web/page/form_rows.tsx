@@ -1,4 +1,4 @@
-// A field with rows (bot/core/dialogs/form_rows.py): a list, or the parts of one value.
+// A field with rows (bot/core/turn/form_rows.py): a list, or the parts of one value.
 
 import type { TargetedEvent } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
