@@ -64,8 +64,8 @@ async def read_groups(slot: Slot) -> list[str]:
     """What is not named stays, unless the named weights are the whole 100."""
     source = slot.job.source
     if slot.take("summed"):
-        ids = " ".join(each.id for each in source.course.assignments)
-        return [form_rows.word_for(group_rows(), [(_("All work"), "100", ids, "", "")])]
+        every = " ".join(each.id for each in source.course.assignments)
+        return [form_rows.word_for(group_rows(), [(_("All work"), "100", every, "", "")])]
     groups = groups_in(source, await slot.current())
     for span in slot.job.tagged(EXCEPT):
         ids = titled(source, slot.typed(span))
@@ -88,7 +88,7 @@ async def read_groups(slot: Slot) -> list[str]:
         _move(groups, moved.get(name, ()), name)
     for group in groups.values():
         if group["number"] == _REST:
-            group["number"] = written(max(Decimal(), 100 - sum(_weights(groups))))
+            group["number"] = written(max(Decimal(), 100 - sum(_weights(groups), Decimal())))
     return [groups_word(source, groups)] if said or slot.job.tagged(EXCEPT) else [slot.earlier]
 
 

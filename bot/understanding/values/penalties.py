@@ -7,7 +7,6 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from datetime import timedelta
-from itertools import count, takewhile
 
 from bot.arguments import late_penalties
 from bot.core.declarations.inputs import Cells
@@ -89,8 +88,8 @@ def _without_rates(steps: Sequence[_Step], cap: int) -> list[_Step]:
     for step, following in zip(steps, [*steps[1:], None], strict=False):
         total = (found[-1].percent or 0) if found else 0
         if step.every and step.percent and step.start is not None and total < cap:
-            end = following.start if following else None
-            starts = takewhile(lambda at, end=end: end is None or at < end, count(step.start, step.every))
+            end = following and following.start
+            starts = range(step.start, end or step.start + _ALL * step.every, step.every)
             totals = [*range(total + step.percent, cap, step.percent), cap]
             found += map(_Step, totals, starts, strict=False)
             if found[-1].percent == _ALL and step is steps[0] and not step.start:
