@@ -15,6 +15,7 @@ TO = re.compile(r"\b(?:to|auf) $", re.IGNORECASE)
 _AMOUNTS = frozenset({Sort.MARKS, Sort.NUMBER, Sort.SIGNED_POINTS})
 _DIFFERENCE = re.compile(r"[-+]|\S+ (?:\w+ )?(?:more|extra|less|fewer|mehr|weniger)\b", re.IGNORECASE)
 _FROM = re.compile(r"\b(?:from|von) $", re.IGNORECASE)
+_INSTEAD_OF = re.compile(r",? (?:not|instead of|nicht|statt) (?:the |am )?", re.IGNORECASE)
 _FOR = re.compile(r"\b(?:for|für) $", re.IGNORECASE)
 
 
@@ -35,7 +36,8 @@ def _as_meant(probe: Probe, span: Span) -> Span:
 
 
 def _with_former_values(probe: Probe, spans: list[Span]) -> list[Span]:
-    """In "from 16 to 15", the first value is replaced. But "absent from Monday to Wednesday" is a range."""
+    """The 16 is replaced in "from 16 to 15" and in "due on the 25th, not 16". But "absent from Monday to
+    Wednesday" is a range."""
 
     def is_former(span: Span) -> bool:
         arg, before = probe.command.arg(span.tag), probe.source.text[: span.start][-NEAR_CHARACTERS:]
@@ -43,7 +45,13 @@ def _with_former_values(probe: Probe, spans: list[Span]) -> list[Span]:
         has_successor = any(each.tag == span.tag and each.start > span.start for each in spans)
         return bool(is_value and has_successor and _FROM.search(before)) and not probe.command.aside
 
-    return [replace(span, tag=OLD) if is_former(span) else span for span in spans]
+    rejected = [
+        span
+        for day, span in pairwise(spans)
+        if _INSTEAD_OF.fullmatch(probe.source.text, day.end, span.start)
+        if probe.sort(day) is Sort.DATE and probe.sort(span) in _AMOUNTS
+    ]
+    return [replace(span, tag=OLD) if span in rejected or is_former(span) else span for span in spans]
 
 
 def _with_whole_lists(text: str, spans: list[Span]) -> list[Span]:
