@@ -76,14 +76,17 @@ async def test_a_name_means_only_that_request_to_join(course: Course, staff: Per
 @pytest.mark.parametrize(
     ("words", "count"),
     [
-        ("write a Brewin interpreter", 1),
-        ("and also Brewin interpreter", 2),
-        ("same for Project 2", 2),
-        ("next is Brewin interpreter due jan 24, 5 pts", 2),
+        ("write a [title: Brewin interpreter]", 1),
+        ("and also [title: Brewin interpreter]", 2),
+        ("[title: Brewin interpreter]", 2),
+        ("same for [title: Project 2]", 2),
+        ("next is [title: Brewin interpreter] due [due: jan 24], [points: 5] pts", 2),
     ],
 )
-async def test_the_task_is_no_second_assignment(staff: Person, words: str, count: int) -> None:
-    card = await staff.say(f"create Project 1 due jan 17, 10 pts, {words}")
+async def test_the_task_is_no_second_assignment(say: Say, words: str, count: int) -> None:
+    card = await say(
+        "newassignment", f"create [title: Project 1] due [due: jan 17], [points: 10] pts, {words}"
+    )
     assert card.count("Publish the assignment") == count
     assert ("write a Brewin interpreter" in card) == (count == 1)
 

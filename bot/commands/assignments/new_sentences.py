@@ -4,6 +4,7 @@ import re
 from dataclasses import replace
 from datetime import time, timedelta
 
+from bot.commands.assignments.further_titles import without_false_titles
 from bot.core.declarations.understanding import Reading
 from bot.core.phrases import capitalize
 lazy from bot.understanding.guess import Guess
@@ -47,7 +48,7 @@ def _with_whole_ranges(text: str, spans: list[Span]) -> list[Span]:
 async def with_plain_days(probe: Probe, spans: list[Span]) -> list[Span]:
     """Takes "every" and "from 6 to 8pm" out of the dates. `complete_work` reads these words."""
     text, found = probe.source.text, []
-    for span in _with_whole_ranges(text, spans):
+    for span in _with_whole_ranges(text, without_false_titles(probe, spans)):
         every = _EVERY.match(text, span.start) if span.tag in _DATES else None
         found.append(replace(span, start=every.end()) if every and every.end() < span.end else span)
     if len(all_hours := list(_HOURS.finditer(probe.source.free_text(())))) != 1:
