@@ -167,8 +167,6 @@ class Message:
         places = [*check.overlooked(place, spans), *(check.place_of(span, spans) for span in lost)]
         swallowed = swallowed_words(Probe(source, command), filled) if intent.saves else ()
         reading = replace(reading, unused=quoted(self.text, [*places, *swallowed]))
-        if filled.instead:
-            reading = _as_other_intent(reading, *filled.instead)
         if not intent.saves:
             return reading if guess.is_staff else self._without_unknown_work(command, reading)
         if exceptions := [check.place_of(span, spans) for span in filled.not_excluded]:
@@ -231,12 +229,6 @@ class Message:
             if hits is None or hits.total:
                 return terms
         return "".join(attempts[:1])
-
-
-def _as_other_intent(reading: Reading, name: str, words: Mapping[str, str]) -> Reading:
-    label, template = _(intents()[name].label), intents()[name].templates[0]
-    words = {**template.fixed_words, **words}
-    return replace(reading, intent=name, label=label, command=template.command, words=words, others=())
 
 
 def _without_other_words(reading: Reading) -> Reading:

@@ -31,7 +31,7 @@ from bot.commands.assignments.assignments import (
     find_assignment,
     find_changeable,
 )
-from bot.commands.assignments.extension_sentences import grant_waiting_request
+from bot.commands.assignments.extension_sentences import waiting_request
 from bot.commands.assignments.extension_words import (
     HAND_IN,
     USUAL,
@@ -247,7 +247,7 @@ def _too_early(chat: Chat, assignment: Assignment, given: datetime, class_due: d
     title=N_("Extension"),
     submit_label=N_("Grant"),
     sentence_fit=on_open_work,
-    sentence_row=grant_waiting_request,
+    sentence_claim=waiting_request,
 )
 async def extend(chat: Chat, values: ExtendArgs) -> Reply:
     due = await new_due(chat, values)

@@ -62,8 +62,6 @@ class Filled:
     """The other items that fit a name."""
     differences: Mapping[str, str] = field(default_factory=dict)
     """As in Reading."""
-    instead: tuple[str, Row] | None = None
-    """As in `Job`."""
 
 
 async def fill(source: Source, template: Template, spans: Sequence[Span]) -> Filled:
@@ -109,7 +107,6 @@ async def fill(source: Source, template: Template, spans: Sequence[Span]) -> Fil
         tuple(job.answers),
         tuple(dict.fromkeys(job.passed_over)),
         job.differences,
-        job.instead if len(rows) == 1 else None,
     )
 
 

@@ -76,8 +76,6 @@ class Job:
     """Says why the command cannot express the request."""
     answers: list[Reading] = field(default_factory=list)
     """If the refusal asks for a missing part: the whole request with each likely answer."""
-    instead: tuple[str, Row] | None = None
-    """Another intent with its words, if the state of the course shows that the request means that."""
     more_rows: list[Row] = field(default_factory=list)
     """Those that `sentence_row` has added."""
     _read: dict[Hashable, Any] = field(default_factory=dict)
