@@ -14,7 +14,7 @@ from bot.understanding.message import OFFERED_MIN, Message
 from bot.understanding.values.implied import assignments_named_in
 from bot.understanding.values.readers import meaning_of
 from bot.understanding.wording import frequent_words, wording_of
-from documents.language.words import words_of
+from documents.language.words import split, words_of
 
 CANDIDATES, CANDIDATE_MIN = 4, 0.01
 SUPPORTED = 4.0
@@ -32,7 +32,7 @@ class Candidate:
     reading: Reading | None
     probability: float
     support: float = 1.0
-    """Counts against all other candidates, the tutor too."""
+    """Counts against the tutor and mere talk too."""
     fit: float = 1.0
     """Only orders the reads among themselves, and the writes."""
     is_own: bool = False
@@ -75,7 +75,7 @@ async def ranking(message: Message, guess: Guess, claim: Reading | None, *, is_i
     weights = [(best.intent.name, weight), *((each.intent.name, each.weight) for each in others)]
     shares = [(name, weight / total) for name, weight in (*weights, *rivals[len(likely) :])]
     commands = (each for each in (best, *others) if each.is_command)
-    offered = (each for each in commands if max(each.probability, each.weight / total) >= OFFERED_MIN)
+    offered = (each for each in commands if each.probability >= OFFERED_MIN or each.support > best.support)
     own = claim.others if claim and not first.is_command else ()
     return Ranking(
         guess.with_ranked(shares), best, [*own, *(each.reading for each in offered if each.reading)]
@@ -121,7 +121,9 @@ async def _candidate(
     is_own = command.shows_own_record and family(name) == command.name and not guess.is_staff
     fit = IMPOSSIBLE if suitability is Suitability.IMPOSSIBLE else fit
     candidate = replace(candidate, fit=fit, is_own=is_own)
-    if is_in_dialog or guess.may_have_password:
+    # Only files speak for one command against a likelier one.
+    may_gain = name == guess.intent.name or guess.family in {QUESTION, NONE} or message.chat.incoming.files
+    if is_in_dialog or guess.may_have_password or not may_gain:
         return candidate
     is_supported = suitability is Suitability.EXPECTED or _is_supported(message, guess, candidate, reading)
     return replace(candidate, support=SUPPORTED) if is_supported else candidate
@@ -139,7 +141,9 @@ def _is_supported(message: Message, guess: Guess, candidate: Candidate, reading:
     words = {word.text for word in message.tagged.inputs.words if word.text.isalpha()}
     if candidate.is_own and (has_work or not _FIRST_PERSON.isdisjoint(words)):
         return True
-    rare = words - frequent_words() - {family(intent.name)}
+    spans = message.tagged.spans(guess.request, intent.name) if candidate.is_own else ()
+    values = {word.text for span in spans for word in split(message.text[span.start : span.end])}
+    rare = words - values - frequent_words() - {family(intent.name)}
     return bool(words) and (not rare or any(rare <= example for example in wording_of(intent.name)))
 
 
