@@ -20,6 +20,8 @@ CANDIDATES, CANDIDATE_MIN = 4, 0.01
 SUPPORTED = 4.0
 """It lifts a probability of 0.5 to the floor."""
 IGNORES_FILES = 0.001
+NO_TALK = 0.01
+"""Talk about something else has words of its own, so it hardly rivals a read with its usual wording."""
 FLAWED_READ, FLAWED_WRITE, IMPOSSIBLE = 0.1, 0.5, 0.001
 """A flawed write asks or shows a card, and another write in its place would be the worse mistake."""
 _FIRST_PERSON = words_of("i im ive my ich mein meine meinen meiner")
@@ -68,6 +70,12 @@ async def ranking(message: Message, guess: Guess, claim: Reading | None, *, is_i
     rivals = [each for each in rivals if family(each[0]) != family(first.intent.name)]
     likely = [each for each in rivals[: CANDIDATES - 1] if each[1] >= least]
     candidates = [first, *[await _candidate(message, guess, *each, is_in_dialog) for each in likely]]
+    if (
+        guess.family == NONE
+        and not claim
+        and any(_is_usual_read(message, guess, each) for each in candidates)
+    ):
+        candidates[0] = replace(first, support=NO_TALK)
     candidates.sort(key=lambda each: -each.weight)
     total = 1 - probability - sum(dict(likely).values()) + sum(each.weight for each in candidates)
     best, weight = _best(message, candidates)
@@ -141,10 +149,17 @@ def _is_supported(message: Message, guess: Guess, candidate: Candidate, reading:
     words = {word.text for word in message.tagged.inputs.words if word.text.isalpha()}
     if candidate.is_own and (has_work or not _FIRST_PERSON.isdisjoint(words)):
         return True
-    spans = message.tagged.spans(guess.request, intent.name) if candidate.is_own else ()
-    values = {word.text for span in spans for word in split(message.text[span.start : span.end])}
-    rare = words - values - frequent_words() - {family(intent.name)}
-    return bool(words) and (not rare or any(rare <= example for example in wording_of(intent.name)))
+    return bool(words) and words <= frequent_words() | {family(intent.name)}
+
+
+def _is_usual_read(message: Message, guess: Guess, candidate: Candidate) -> bool:
+    """Whether an example of this read has the message's words, apart from its values and the commonest."""
+    if guess.is_staff or not candidate.is_command or candidate.intent.saves:
+        return False
+    spans = message.tagged.spans(guess.request, candidate.intent.name)
+    free = {word.text for word in split(message.source.free_text(spans)) if word.text.isalpha()}
+    rare = free - frequent_words()
+    return bool(rare) and any(rare <= example for example in wording_of(candidate.intent.name))
 
 
 def _is_flawed(command: Command, intent: Intent, reading: Reading) -> bool:

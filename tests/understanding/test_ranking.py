@@ -23,7 +23,7 @@ async def test_a_question_on_the_own_record_does_not_go_to_the_tutor(course: Cou
         ({"grades": 0.55, "tutor": 0.45}, "verdict on [assignment: hw1]", "grades"),
         ({"grades": 0.45, "progress": 0.4, "tutor": 0.15}, "current tally", "grades"),
         ({"grades": 0.7, "regrade": 0.2, "tutor": 0.1}, "points on [assignment: hw1]", "grades"),
-        ({"assignments.due": 0.6, "none": 0.4}, "what is due on [when: wednesday]", "assignments"),
+        ({"none": 0.7, "assignments.due": 0.3}, "what is due on [when: wednesday]", "assignments"),
         ({"help": 0.85, "assignments": 0.15}, "what am i supposed to do here", "help"),
         ({"news": 0.6, "none": 0.4}, "happenings since i last looked", "news"),
         ({"news": 1.0}, "been away for [since: 4 days], what have i missed", "news"),
