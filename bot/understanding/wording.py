@@ -69,6 +69,10 @@ def _intents_of(command: str) -> list[str]:
     ]
 
 
+def words_before_arg(command: str, arg: str) -> set[str]:
+    return {word for name in _intents_of(command) for word in words_before(name, arg)}
+
+
 def words_before(intent: str, tag: str) -> list[str]:
     return trained_wording().before_tags.get(intent, {}).get(tag, [])
 

@@ -94,17 +94,17 @@ async def test_a_greeting_is_no_day(say: Say, greeting: str) -> None:
     ],
 )
 async def test_a_number_is_for_the_argument_that_its_noun_names(
-    staff: Person, clause: str, attempts: str | None
+    staff: Person, say: Say, clause: str, attempts: str | None
 ) -> None:
-    await staff.say(f"make hw2 worth 45 points, {clause}")
+    await say("changeassignment", f"make [assignment: hw2] worth [points: 45] points, {clause}")
     assert _words(staff).get("attempts") == attempts
 
 
 @pytest.mark.sweep
 @pytest.mark.parametrize("clause", ["one absence", "with one absence allowed", "one absence is free"])
-async def test_attendance_allows_an_absence(staff: Person, clause: str) -> None:
+async def test_attendance_allows_an_absence_without_a_tag(staff: Person, say: Say, clause: str) -> None:
     await staff.say("/takeattendance absent=bilal rest=present")
-    card = await staff.say(f"grade attendance, 5 points, {clause}")
+    card = await say("gradeattendance", f"grade attendance, [points: 5] points, {clause}")
     assert "Absences allowed: 1" in card
 
 

@@ -1,4 +1,4 @@
-"""Checks a second title in a sentence, because confirming its card would publish a second assignment."""
+"""Checks the titles in a sentence, because the card of a false one would publish an assignment."""
 
 import re
 from dataclasses import replace
@@ -12,7 +12,13 @@ _LISTING = words_of("and also plus then another und auch sowie dann")
 
 
 def without_false_titles(probe: Probe, spans: list[Span]) -> list[Span]:
-    return spans if probe.source.words else _with_task(probe, _without_existing_titles(probe, spans))
+    if probe.source.words:
+        return spans
+    on_paper = [
+        span for span in spans if span.tag == "title" and folded(probe.source.typed(span)) == "on paper"
+    ]
+    spans = [replace(span, tag="paper=yes") if span in on_paper else span for span in spans]
+    return _with_task(probe, _without_existing_titles(probe, spans))
 
 
 def _without_existing_titles(probe: Probe, spans: list[Span]) -> list[Span]:

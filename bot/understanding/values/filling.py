@@ -16,6 +16,7 @@ from bot.understanding.tags import EXCEPT, NEW, OLD, ORDER, REFERENCES, Span
 from bot.understanding.values.changes import with_changes
 from bot.understanding.values.clauses import clauses
 from bot.understanding.values.conditions import add_course_result, add_exam
+from bot.understanding.values.counts import named_counts
 from bot.understanding.values.edges import with_fitted_edges
 from bot.understanding.values.exceptions import with_marked_exceptions
 from bot.understanding.values.implied import (
@@ -73,6 +74,7 @@ async def fill(source: Source, template: Template, spans: Sequence[Span]) -> Fil
     probe = Probe(source, command)
     spans = with_changes(probe, with_fitted_edges(source, command, spans))
     spans = with_late_rule(source, command, with_families(probe, spans))
+    spans += [] if source.words else named_counts(probe, spans)
     spans += named_person(source, command, spans)
     spans = sorted([*spans, *named_assignment(source, template, spans)], key=lambda span: span.start)
     if command.sentence_tags:
