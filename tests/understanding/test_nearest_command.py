@@ -30,6 +30,7 @@ async def staff(course: Course) -> Person:
 )
 async def test_the_reply_says_what_is_possible(course: Course, user: str, message: str, intent: str) -> None:
     person = await course.sign_in(user)
+    course.begun.clear()
     assert (await person.say(message)).startswith(intents()[intent].reply)
     assert (course.begun, course.asked) == ([], [])
 
@@ -43,6 +44,7 @@ async def test_the_reply_says_what_is_possible(course: Course, user: str, messag
     ],
 )
 async def test_a_remark_starts_nothing(course: Course, staff: Person, message: str) -> None:
+    course.begun.clear()
     await staff.say(message)
     assert course.begun == []
 
@@ -60,7 +62,9 @@ async def test_a_remark_starts_nothing(course: Course, staff: Person, message: s
 async def test_what_is_possible_gets_its_command(
     course: Course, user: str, message: str, command: str
 ) -> None:
-    await (await course.sign_in(user)).say(message)
+    person = await course.sign_in(user)
+    course.begun.clear()
+    await person.say(message)
     assert [each.command for each in course.begun[:1]] == [command]
 
 
