@@ -81,6 +81,8 @@ async def test_weights_in_the_ways_of_a_syllabus(staff: Person, say: Say) -> Non
             (40, 60),
         ),
         (f"{labs} [groups.points: 100] points, {exam} [groups.points: 300] points", (25, 75)),
+        (f"[groups.name: Part] | Share\nLabs | 30%\n{exam} | [groups.number: 70%]", (30, 70)),
+        (f"{labs} [groups.number: 30%] less the two [groups.drop=1: worst]; Exam 70%", ("30 drop 2", 70)),
         (f"{labs} [groups.number: a quarter], {exam} [groups.number: 75%]", (25, 75)),
         (f"| {labs} | [groups.number: 30%] |\n| **Exam** | 70% |\n| Total | 100% |", (30, 70)),
         (
@@ -124,6 +126,7 @@ async def test_a_whole_scale_replaces_the_usual_one(staff: Person, say: Say) -> 
         (f"[scale=standard: usual] scale: {first}, A 90, B 80, {last}", "A+ 96; A 90; B 80; D 55; F 0"),
         (f"{first}, A 93, …, B 83, B- 80, C 73, C- 70, D+ 62, {last}", "A+ 96; A 93; A- 90; B+ 87; B 83"),
         (f"{first}-100\nB | 95.9 – 80\n{last}-79\nF below 55", "A+ 96; B 80; D 55; F 0"),
+        (f"{first}, {last}, and under [scale.number: 55] is an [scale.name: E]", "A+ 96; D 55; E 0"),
         ("a [scale.plain=yes: ten-point] scale", "A 90; B 80; C 70; D 60; F 0"),
     ):
         await say("set_letters", marked)
@@ -144,6 +147,7 @@ async def test_a_late_rule_becomes_a_rate_or_steps(staff: Person, say: Say) -> N
         (f"up to [late.within: a day] late at {PER_DAY}", "20% at once, 100% after 1 day"),
         (f"{PER_DAY}, capped at [late.cap: 50%]", "20% at once, 40% after 1 day, 50% after 2 days"),
         ("a [late.grace: 15-minute] grace period, then [late.percent: 30%]", "30% after 15 minutes"),
+        ("a [late.grace: one hour] grace period, then half credit", "50% after 1 hour"),
         ("late work earns [late.credit: 75%] of its score", "25% at once"),
         ("late work [late.percent=100: is not graded]", "100% at once"),
         (

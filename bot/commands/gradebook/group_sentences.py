@@ -26,6 +26,7 @@ _COLUMNS = ("name", "number", "assignment", "drop", "extra")
 _PARTS = (*_COLUMNS, "count", "each", "best", "points")
 _REST = "rest"
 _AND = re.compile(r" (?:and|und|&|\+) (?:(?:the|der|die|das) )?", re.IGNORECASE)
+_COUNT_BEFORE = re.compile(r"\b(?:the|your|their) ([2-9]|two|three|four) $", re.IGNORECASE)
 _CLAUSE_END = re.compile(r"[,;.\n]|\b(?:and|und|plus)\b")
 
 
@@ -34,7 +35,13 @@ async def with_listed_groups(probe: Probe, spans: list[Span]) -> list[Span]:
     groups, rules = ([span.part for span in spans if span.arg == arg] for arg in ("groups", "rules"))
     if groups and rules == ["name"] and "name" not in groups:
         spans = [replace(span, tag="groups.name") if span.arg == "rules" else span for span in spans]
-    return with_whole_rows(probe.source, spans)
+    return [_with_count(probe.source.text, span) for span in with_whole_rows(probe.source, spans)]
+
+
+def _with_count(text: str, span: Span) -> Span:
+    """The tagger can overlook the number in "the two lowest"."""
+    count = _COUNT_BEFORE.search(text, 0, span.start) if span.tag == "groups.drop=1" else None
+    return Span("groups.drop", *count.span(1)) if count else span
 
 
 def groups_in(source: Source, word: str) -> dict[str, Group]:

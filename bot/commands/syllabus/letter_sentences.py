@@ -76,6 +76,8 @@ def _said(slot: Slot, table: Mapping[str, str]) -> dict[str, str]:
         words = {part: slot.word(span) for part, (span,) in record.items()}
         ends = re.split(r"(?<=[\d%]) ?[-–] ?(?=\d)", words.get("number", "0" if record is said[-1] else ""))
         rows.append((words.get("name", ""), min(map(plain_number, ends), key=_border)))
+    if len(rows) > 1 and rows[-1][1] == rows[-2][1]:  # "D from 45, and E below 45"
+        rows[-1] = rows[-1][0], "0"
     return {row_named(as_grade(name) if name[:1].isalpha() else name, table): number for name, number in rows}
 
 

@@ -106,7 +106,7 @@ def _with_credit(source: Source, spans: list[Span]) -> list[Span]:
         inside = [span for span in spans if span.start < found.end() and found.start() < span.end]
         is_timed = re.match(rf" (?:for |if )?(?:{_AT_MOST}|late\b)", source.text[found.end() :])
         is_late = "late" in _CLAUSE_END.split(source.text[: found.start()])[-1].lower().split()
-        is_penalty = is_timed or is_late or any(span.arg == LATE for span in inside)
+        is_penalty = is_timed or is_late or any(span.arg == LATE for span in spans)
         is_own = all(found.start() <= span.start and span.end <= found.end() for span in inside)
         deduction = Span(f"{PERCENT}={100 - int(found['percent'] or 50)}%", *found.span())
         # "Loses 10% credit" and "10% credit per day" name the deduction itself.

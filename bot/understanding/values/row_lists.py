@@ -22,6 +22,7 @@ _MARKUP = re.compile(r"[|*•\t()]|\.{2,}|^ *\d\d?\.(?= )", re.MULTILINE)
 _BETWEEN_ROWS = re.compile(rf"[;\n]|[,.!](?!\d)|(?<!\d),|(?<=%) +(?:and|und) | (?:and|und) (?={NUMBER} ?%)")
 _BEFORE_LIST = re.compile(r"(?::|\bis|\bare) (?=[^\W\d])", re.IGNORECASE)
 _ROW = re.compile(r"\s*+(?:(?:and|und|-) +)?(?P<words>.*\S)?\s*", re.IGNORECASE)
+_FIRST_ROW = re.compile(r"^[^\n%]*\d ?%[^\n%]*\n(?=[^\n]*\d ?%)", re.MULTILINE)
 _WORDS = r'[^\d"“„:=%]*?'
 _GROUP = (
     r"(?:(?:the|der|die|das) )?(?!(?:total|sum|summe|gesamt)\b)"
@@ -43,7 +44,10 @@ def with_whole_rows(source: Source, spans: Sequence[Span]) -> list[Span]:
     if len(own) < 2:
         return found
     text, start, place = source.text, own[0].start, source.place or range(len(source.text))
-    if own[0].tag == _NUMBER:  # its name may have no tag
+    if first := _FIRST_ROW.search(text, place.start, place.stop):  # the lines above it are a heading
+        start = first.start()
+        found = [span for span in found if span not in own or span.end > start]
+    elif own[0].tag == _NUMBER:  # its name may have no tag
         start = max((lead.end() for lead in _BEFORE_LIST.finditer(text, place.start, start)), default=start)
     for drop in _DROP.finditer(text, start, place.stop):
         text = text[: drop.start()] + " " * len(drop[0]) + text[drop.end() :]
