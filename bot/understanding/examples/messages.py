@@ -76,9 +76,8 @@ class ExampleRequest:
 class Message:
     parts: Sequence[ExampleRequest]
     situation: Situation
-    origin: tuple[Intent, str] | None = None
-    """The example that it was made from."""
-    repetition: int = 0
+    example: str = ""
+    """The one that it was made from, if any."""
 
     @property
     def text(self) -> str:
@@ -109,11 +108,6 @@ class Messages:
         intent = self._intent()
         return self._from_example(intent, next(self._examples[intent.name]))
 
-    def again(self, message: Message) -> Message:
-        """Another message from the same example, with other values and in another course."""
-        other = self._from_example(*message.origin) if message.origin else self.message()
-        return replace(other, repetition=message.repetition + 1)
-
     def _part_of_work(self) -> Message:
         """What a student types into a hand-in corrects nothing."""
         course = self._random.choice(self._courses)
@@ -131,7 +125,7 @@ class Messages:
             is_repeated = intent.templates and not _refers_back(parts[0]) and self._chance(0.15)
             last_command = (intent if is_repeated else self._request(is_staff)).templates[0].command
         words = course.words_for_staff if is_staff else course.words_for_students
-        message = Message(self._as_typed(parts), Situation(words, is_staff, last_command), (intent, example))
+        message = Message(self._as_typed(parts), Situation(words, is_staff, last_command), example)
         if not message.text.strip():
             return self.message()
         if family(intent.name) in {QUESTION, NONE} and self._chance(0.4):

@@ -3,7 +3,7 @@
 import json
 from collections import defaultdict
 from collections.abc import Container
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from functools import cache
 from itertools import pairwise
 from pathlib import Path
@@ -36,8 +36,6 @@ class Labels:
     commands: dict[str, int]
     tags_of: dict[str, list[int]]
     """The tags that each intent can have. Those for a correction are under its command, as "/extend"."""
-    begins_of: dict[str, int] = field(default_factory=dict)
-    """For an intent that was added later, the output among the tags that replaces `BEGINS_SPAN`."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -88,12 +86,8 @@ class Tagged:
         words, tags = self.inputs.words, self.labels.tags_of.get(intent, [0])
         places = [at for at, word in enumerate(words) if request.start <= word.start < request.end]
         outputs = self.outputs[[self.inputs.first_pieces[at] for at in places]]
-        of_tags, own = (
-            outputs[:, FIRST_INTENT + len(self.labels.intents) :],
-            self.labels.begins_of.get(intent),
-        )
-        shares, begins = softmax(of_tags[:, tags]), of_tags[:, own] if own else outputs[:, BEGINS_SPAN]
-        begins = np.where([is_within_word(words, at) for at in places], -np.inf, begins)
+        shares = softmax(outputs[:, FIRST_INTENT + len(self.labels.intents) :][:, tags])
+        begins = np.where([is_within_word(words, at) for at in places], -np.inf, outputs[:, BEGINS_SPAN])
         return [
             Span(
                 self.labels.tags[tags[tag]],

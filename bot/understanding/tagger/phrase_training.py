@@ -1,6 +1,5 @@
 """Trains the linear model of words and phrases. Its weights are the product of two small matrices."""
 
-from collections.abc import Iterable
 from dataclasses import dataclass
 from pathlib import Path
 from random import Random
@@ -25,12 +24,12 @@ class PhraseCase:
     rows: NDArray[np.int32]
     amounts: Floats
     intent: int
-    allowed: torch.Tensor
+    allowed: NDArray[np.bool]
 
 
-def train_phrases(made: Iterable[PhraseCase], intents: list[str], path: Path) -> None:
+def train_phrases(cases: list[PhraseCase], intents: list[str], path: Path) -> None:
     torch.manual_seed(0)
-    cases, random = list(made), Random(0)  # noqa: S311
+    random = Random(0)  # noqa: S311
     rows = torch.nn.Parameter(torch.zeros(ROWS, WIDTH))
     outputs = torch.nn.Parameter(torch.randn(len(intents), WIDTH) * 0.3)
     rates = [{"params": [rows], "lr": RATE}, {"params": [outputs], "lr": RATE / 4}]
@@ -61,5 +60,6 @@ def _loss(rows: torch.Tensor, outputs: torch.Tensor, batch: list[PhraseCase]) ->
         mode="sum",
         per_sample_weights=torch.nn.functional.dropout(amounts, DROPOUT),
     )
-    scores = (sums @ outputs.T).masked_fill(~torch.stack([case.allowed for case in batch]), -torch.inf)
+    allowed = torch.from_numpy(np.stack([case.allowed for case in batch]))
+    scores = (sums @ outputs.T).masked_fill(~allowed, -torch.inf)
     return cross_entropy(scores, torch.tensor([case.intent for case in batch]))
