@@ -24,8 +24,9 @@ TAGS_WEIGHT = 0.35
 """Of one word's tag, beside the intent of its request."""
 DIVISION_WEIGHT = 4
 """Of the beginning of a second request, beside a tag. Only one word shows it."""
-MISSED_SHARE = 4
-"""Nine messages in ten soon teach nothing. So those of a misread example come up to so many more times."""
+MISSED_URGENCY, UNFAMILIAR_URGENCY, FADING = 6, 14, 0.8
+"""Nine messages in ten soon teach nothing. So an example comes so many more times if it was misread, or is
+new to a trained tagger. That fades each time it comes."""
 EXCLUDED = -1e4
 NO_WORD = -1
 
@@ -41,6 +42,8 @@ class Cases:
     """A row for each message: its number of pieces, its example, and the feature of the last command."""
     requests: NDArray[np.int32]
     """For both requests of each message: the intent, and its rows of `allowed_intents` and `allowed_tags`."""
+    unfamiliar: NDArray[np.bool]
+    """For each example."""
     allowed_intents: NDArray[np.bool]
     allowed_tags: NDArray[np.bool]
     shared_rows: Floats
@@ -105,18 +108,19 @@ class Lessons:
         self._allowed_intents = torch.tensor(cases.allowed_intents)
         self._allowed_tags = torch.tensor(cases.allowed_tags)
         self._bits = 1 << torch.arange(word_features)
-        self._missed = torch.zeros(int(self._examples.max()) + 1)
+        self._urgency = UNFAMILIAR_URGENCY * torch.tensor(cases.unfamiliar).float()
 
     def groups(self, size: int) -> Iterator[torch.Tensor]:
         while True:
-            shares = 1 + MISSED_SHARE * self._missed[self._examples]
+            shares = 1 + self._urgency[self._examples]
             drawn = torch.multinomial(shares, GROUPS_SORTED * size, replacement=True)
             groups = drawn[self._lengths[drawn].argsort()].view(GROUPS_SORTED, size)
             yield from groups[torch.randperm(GROUPS_SORTED)]
 
     def loss(self, network: Network, group: torch.Tensor) -> torch.Tensor:
-        losses = self._losses(network, group)
-        self._missed[self._examples[group]] = (losses.detach() - 0.5).clamp(0, 1)
+        losses, examples = self._losses(network, group), self._examples[group]
+        missed = MISSED_URGENCY * (losses.detach() - 0.5).clamp(0, 1)
+        self._urgency[examples] = torch.maximum(missed, FADING * self._urgency[examples])
         return losses.mean()
 
     def _losses(self, network: Network, group: torch.Tensor) -> torch.Tensor:

@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from dataclasses import asdict
 from itertools import pairwise
 from pathlib import Path
+from zlib import crc32
 
 import numpy as np
 from huggingface_hub import hf_hub_download
@@ -140,8 +141,18 @@ def _piece_rows(message: Message, inputs: Inputs, tag_numbers: dict[str, int]) -
     return rows
 
 
+def _example_digests() -> dict[str, int]:
+    return {example: crc32(example.encode()) for intent in intents().values() for example in intent.examples}
+
+
+def _new_examples(earlier: Path) -> set[str]:
+    with np.load(earlier) as stored:
+        learned = set(stored["examples"].tolist())
+    return {example for example, digest in _example_digests().items() if digest not in learned}
+
+
 def cases_of(
-    messages: Sequence[Message], tokenizer: Tokenizer, labels: Labels
+    messages: Sequence[Message], tokenizer: Tokenizer, labels: Labels, earlier: Path | None
 ) -> tuple[Cases, list[PhraseCase]]:
     """For the encoder, and for the model of phrases."""
     allowed_intents = np.array(
@@ -175,19 +186,24 @@ def cases_of(
             phrases.append(PhraseCase(*features, parts[number][0], allowed_intents[allowed]))
             start += count
     arrays = (np.concatenate(pieces), np.array(rows, np.int32), np.array(requests, np.int32))
-    return Cases(*arrays, allowed_intents, allowed_tags, _shared_rows(labels)), phrases
+    new = _new_examples(earlier) if earlier else set()
+    unfamiliar = np.array([example in new for example in examples])
+    return Cases(*arrays, unfamiliar, allowed_intents, allowed_tags, _shared_rows(labels)), phrases
 
 
 def save(path: Path, tokenizer: Tokenizer, labels: Labels, weights: dict[str, Floats]) -> None:
     described = stored_text(json.dumps(asdict(labels)))
-    np.savez(path, allow_pickle=False, labels=described, **stored_encoder(tokenizer, weights))
+    examples = np.array([*_example_digests().values()], np.uint32)
+    np.savez(
+        path, allow_pickle=False, labels=described, examples=examples, **stored_encoder(tokenizer, weights)
+    )
     print(f"{path}: {len(labels.intents)} intents, {len(labels.tags)} tags, {path.stat().st_size // 1024} KB")
 
 
 def train(messages: Sequence[Message], lessons: int, path: Path, earlier: Path | None) -> None:
     """The encoder learns from `lessons` messages, which are drawn from these."""
     labels, (tokenizer, pieces) = labels_of(messages), small_tokenizer(messages)
-    cases, phrases = cases_of(messages, tokenizer, labels)
+    cases, phrases = cases_of(messages, tokenizer, labels, earlier)
     weights = fine_tuned(first_weights(pieces, labels, earlier), cases, WORD_FEATURES, lessons)
     train_phrases(phrases, labels.intents, phrases_file(path))
     save(path, tokenizer, labels, weights)
