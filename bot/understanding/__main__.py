@@ -14,7 +14,7 @@ from bot.understanding.study_kinds.examples import Writer
 from bot.understanding.tagger.model import FILE
 from bot.understanding.tagger.training import train
 
-MESSAGES, LESSONS = 400_000, 2_000_000
+MESSAGES = 280_000
 STUDY_SHARE, TALK_SHARE = 0.04, 0.06
 _NOT_ONLY_FOR_TUTOR = (
     StudyKind.OTHER,
@@ -48,7 +48,7 @@ def training_messages(count: int, talk: Sequence[str]) -> list[Message]:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--lessons", type=int, default=LESSONS, help="how many messages the encoder reads")
+    parser.add_argument("--lessons", type=int, default=MESSAGES, help="how many messages the encoder reads")
     parser.add_argument("--output", type=Path, default=FILE)
     parser.add_argument("--start", type=Path, metavar="FILE", help="go on from these weights")
     parser.add_argument("--talk", type=Path, metavar="FILE", help="messages that ask for nothing, one a line")

@@ -120,7 +120,8 @@ def likeliest_runs(scores: Floats, begins: Floats) -> list[tuple[int, int, int]]
 
 def read_labels(path: Path) -> Labels:
     with np.load(path) as stored:
-        return Labels(**json.loads(stored["labels"].tobytes()))
+        described = json.loads(stored["labels"].tobytes())
+    return Labels(described["intents"], described["tags"], described["commands"], described["tags_of"])
 
 
 class Tagger:

@@ -18,7 +18,8 @@ GROUP_MIN = 24
 GROUPS_IN_STEP, GROUPS_SORTED = 3, 100
 """A group has messages of about one length, which need little padding. A step has several lengths."""
 ENCODER_RATE, FEATURES_RATE, OUTPUT_RATE = 1.2e-4, 1e-3, 2e-3
-DROPOUT = 0.0
+CONTINUED_RATE_SHARE = 0.35
+"""The encoder of a trained tagger moves more slowly, so that it keeps what it knows."""
 SMOOTHING = 0.03
 TAGS_WEIGHT = 0.35
 """Of one word's tag, beside the intent of its request."""
@@ -63,8 +64,8 @@ class Network(torch.nn.Module):
             "num_attention_heads": HEADS,
             "max_position_embeddings": TOKENS_MAX,
             "hidden_act": "quick_gelu",
-            "hidden_dropout_prob": DROPOUT,
-            "attention_probs_dropout_prob": DROPOUT,
+            "hidden_dropout_prob": 0.0,
+            "attention_probs_dropout_prob": 0.0,
         }
         self.bert = BertModel(BertConfig.from_dict(settings), add_pooling_layer=False)
         self.features = torch.nn.Linear(weights["features.weight"].shape[1], WIDTH)
@@ -161,13 +162,14 @@ def fine_tuned(
     """Learns from so many messages, which are drawn from the cases."""
     size = max(GROUP_MIN, lessons_count // (STEPS_MAX * GROUPS_IN_STEP))
     steps = max(1, lessons_count // (size * GROUPS_IN_STEP))
+    rate = ENCODER_RATE * (CONTINUED_RATE_SHARE if weights["classifier.weight"].any() else 1)
     torch.manual_seed(0)
     torch.set_flush_denormal(True)
     torch.set_float32_matmul_precision("high")
     with torch.accelerator.current_accelerator(check_available=True) or torch.device("cpu"):
         network, lessons = Network(weights, cases.shared_rows).train(), Lessons(cases, word_features)
         rates = [
-            {"params": [*network.bert.parameters(), *network.neighbours.parameters()], "lr": ENCODER_RATE},
+            {"params": [*network.bert.parameters(), *network.neighbours.parameters()], "lr": rate},
             {"params": network.features.parameters(), "lr": FEATURES_RATE},
             {"params": [network.rows], "lr": OUTPUT_RATE},
         ]

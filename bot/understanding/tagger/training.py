@@ -147,7 +147,7 @@ def _example_digests() -> dict[str, int]:
 
 def _new_examples(earlier: Path) -> set[str]:
     with np.load(earlier) as stored:
-        learned = set(stored["examples"].tolist())
+        learned = set(stored.get("examples", ()))
     return {example for example, digest in _example_digests().items() if digest not in learned}
 
 
