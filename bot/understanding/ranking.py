@@ -20,8 +20,8 @@ CANDIDATES, CANDIDATE_MIN = 4, 0.01
 SUPPORTED = 4.0
 """It lifts a probability of 0.5 to the floor."""
 IGNORES_FILES = 0.001
-NO_TALK = 0.01
-"""Talk about something else has words of its own, so it hardly rivals a read with its usual wording."""
+NO_TALK = 0.001
+"""Talk about something else has words of its own, so it is no rival to a read with its usual wording."""
 FLAWED_READ, FLAWED_WRITE, IMPOSSIBLE = 0.1, 0.5, 0.001
 """A flawed write asks or shows a card, and another write in its place would be the worse mistake."""
 _FIRST_PERSON = words_of("i im ive my ich mein meine meinen meiner")

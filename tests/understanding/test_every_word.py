@@ -11,6 +11,7 @@ from bot.core.declarations.understanding import Reading
 from bot.core.errors import unless_failed
 from bot.core.parsing import parser
 from bot.core.turn.dialog_steps import message_arg
+from bot.core.turn.dialog_steps import unfinished
 from bot.understanding.intents import intents
 from bot.understanding.message import Message
 from protos.limits import TEXT_CHARACTERS_MAX
@@ -76,7 +77,7 @@ async def test_no_word_of_a_request_is_lost(course: Course, seed: int, read_valu
                 and "After this comes" not in shown
             ):
                 quoted = shown if dialog is state.dialog else ""  # a faulty value
-                rows = [dialog.words]
+                rows = [dialog.words, unfinished(course.registry.commands[dialog.command], dialog)]
                 if quoted and dialog.asking:
                     read = (each.words for each in read_values if each.intent == dialog.intent)
                     rows += (

@@ -31,8 +31,9 @@ from tests.understanding.course import Course
 
 pytestmark = pytest.mark.asyncio
 
-CANNOT_BE_TYPED = {"sort.count", "inactive.word=never"}
-"""/students has no option for these. The first becomes a list of names, and the second is shown as unused."""
+CANNOT_BE_TYPED = {"sort.count", "inactive.word=never", "section.swap=yes"}
+"""No option takes these. The first becomes a list of names, the second is shown as unused, and the third
+becomes two sections."""
 SETUP = (
     '/sections "Tuesday Lab" add=amara,bilal',
     '/sections "Thursday Lab" add=carmen,dmitri',

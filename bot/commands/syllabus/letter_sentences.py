@@ -63,9 +63,10 @@ async def read_letters(slot: Slot) -> list[str]:
     if not slot.spans and table == before:
         return [slot.earlier]
     table |= said
+    rows = list(table.items())
     if "0" not in table.values():
-        table["F" if "F" not in table and all(map(_LETTER.fullmatch, table)) else ""] = "0"
-    return [form_rows.word_for(LETTER_ROWS, list(table.items()))]
+        rows.append(("F" if "F" not in table and all(map(_LETTER.fullmatch, table)) else "", "0"))
+    return [form_rows.word_for(LETTER_ROWS, rows)]
 
 
 def _said(slot: Slot, table: Mapping[str, str]) -> dict[str, str]:
@@ -78,6 +79,8 @@ def _said(slot: Slot, table: Mapping[str, str]) -> dict[str, str]:
         rows.append((words.get("name", ""), min(map(plain_number, ends), key=_border)))
     if len(rows) > 1 and rows[-1][1] == rows[-2][1]:  # "D from 45, and E below 45"
         rows[-1] = rows[-1][0], "0"
+    if len(dict(rows)) < len(rows):  # only one number of each letter has a row
+        slot.give_up(record["number"][0] for record in said if "number" in record)
     return {row_named(as_grade(name) if name[:1].isalpha() else name, table): number for name, number in rows}
 
 

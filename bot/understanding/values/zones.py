@@ -48,7 +48,12 @@ def _zone_of(slot: Slot, typed: str) -> str:
 
 
 async def read_zone(slot: Slot) -> list[str]:
-    """Takes the first name that is known, as in "Tempe, Arizona"."""
-    said = (part.strip() for words in slot.words("") for part in words.split(","))
-    zones = [_zone_of(slot, part) for part in said if part]
-    return [*filter(slot.arg.takes, zones), *zones][:1]
+    """Takes the first name that is known, as in "Tempe, Arizona". Other places are shown as unused."""
+    said = {
+        span: [_zone_of(slot, part.strip()) for part in slot.word(span).split(",") if part.strip()]
+        for span in slot.take("")
+    }
+    zones = [zone for each in said.values() for zone in each]
+    chosen = [*filter(slot.arg.takes, zones), *zones][:1]
+    slot.give_up(span for span, each in said.items() if set(each).isdisjoint(chosen))
+    return chosen
