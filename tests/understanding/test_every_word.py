@@ -10,8 +10,7 @@ from bot.client import Submission, Thread
 from bot.core.declarations.understanding import Reading
 from bot.core.errors import unless_failed
 from bot.core.parsing import parser
-from bot.core.turn.dialog_steps import message_arg
-from bot.core.turn.dialog_steps import unfinished
+from bot.core.turn.dialog_steps import message_arg, unfinished
 from bot.understanding.intents import intents
 from bot.understanding.message import Message
 from protos.limits import TEXT_CHARACTERS_MAX
