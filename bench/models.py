@@ -29,14 +29,15 @@ from tutor.backends.gpt2 import Writer, load_prepared
 from tutor.backends.gpt2_transformers import load_gpt2
 from tutor.backends.gpt2_weights import ADAPTER, gpt2
 from tutor.cancellation import Stop
-from tutor.ranking import THOROUGH
+from tutor.ranking import ROUNDS as READING_ROUNDS
+from tutor.ranking import SENTENCES_READ
 from tutor.service.loading import READER
 from tutor.units import under_heading, windows
 
 COURSE = Path(__file__).parent.parent / "demo" / "course"
 ROUNDS = 5
 QUESTION = "Why does a follower become a candidate?"
-BATCH_SIZES = (1, 4, THOROUGH.windows + THOROUGH.units)
+BATCH_SIZES = (1, 4, READING_ROUNDS[-1] + SENTENCES_READ)
 """Texts that `transformers` reads at once, padded to the longest."""
 ANSWERS = 12
 
@@ -47,7 +48,7 @@ def compare_readers() -> dict[str, float]:
     pages = sorted((COURSE / "materials").glob("*.md"))
     found = [window for page in pages for window in windows(page.read_text(encoding="utf-8"))]
     units = (unit.in_context for window in found for unit in window.answers)
-    read = [*(window.text for window in found[: THOROUGH.windows]), *islice(units, THOROUGH.units)]
+    read = [*(window.text for window in found[: READING_ROUNDS[-1]]), *islice(units, SENTENCES_READ)]
     texts = [under_heading("Raft", text) for text in read]
     reader = CrossEncoder(WEIGHTS / READER)
     engines: dict[str, Callable[[], object]] = {

@@ -1,4 +1,4 @@
-"""The tutor's command line: serves answers, trains the models, calibrates and evaluates them."""
+"""The tutor's command line: serves answers, downloads the models and evaluates them."""
 
 import argparse
 import asyncio
@@ -29,8 +29,6 @@ WEIGHTS = Path(__file__).parent / "weights"
 WRITER = WEIGHTS / "writer"
 _M_TRIM_THRESHOLD, _M_MMAP_THRESHOLD, _M_ARENA_MAX = -1, -3, -8
 """From malloc.h."""
-DEFAULT_DATA = Path("tutor-data")
-"""tutor/weights/reader/MODEL_CARD.md describes its files."""
 _Run = Callable[[argparse.Namespace], None]
 
 
@@ -40,6 +38,11 @@ def main(arguments: list[str] | None = None) -> int:
     options = parser.parse_args(arguments)
     if options.command == "serve" and (problem := _invalid_combination(options)):
         parser.error(problem)
+    return run_command(options)
+
+
+def run_command(options: argparse.Namespace) -> int:
+    """Returns 0, or 1 after it has printed why the command failed."""
     try:
         options.run(options)
     except ModuleNotFoundError as error:
@@ -94,8 +97,8 @@ def _add_serve_options(serve: argparse.ArgumentParser) -> None:
     )
     serve.add_argument(
         "--model",
-        help="a reranker from `tune`, or the folder or hub name of a GPT-2 (default: the tutor's own); "
-        "with --backend openai, the server's name for the model",
+        help="the folder of a tuned reranker, or the folder or hub name of a GPT-2 "
+        "(default: the tutor's own); with --backend openai, the server's name for the model",
     )
     serve.add_argument(
         "--mode",
@@ -132,59 +135,6 @@ def _parser() -> argparse.ArgumentParser:
 
     _add_serve_options(add("serve", _serve, "answer questions over gRPC"))
     add("fetch", _fetch, "download the models from the hub, so that `serve` need not")
-
-    def add_training(name: str, run: _Run, purpose: str) -> argparse.ArgumentParser:
-        command = add(name, run, purpose)
-        command.add_argument("--data", type=Path, default=DEFAULT_DATA)
-        command.add_argument("--out", type=Path, required=True)
-        command.add_argument("--minutes", type=float, help="time limit (default: the full schedule)")
-        return command
-
-    train = add_training("train", _train, "fine-tune GPT-2 on short answers")
-    train.add_argument("--from", dest="start", type=Path, metavar="FILE", help="an adapter to continue from")
-    train.add_argument("--device", choices=("cpu", "cuda"), default="cpu")
-    tune = add_training("tune", _tune, "fine-tune the reranker")
-    tune.add_argument("--from", dest="start", type=Path, metavar="DIR", help="a reranker to continue from")
-    tune.add_argument(
-        "--notes", type=Path, metavar="DIR", help="train on whole paragraphs, with the lecture notes in DIR"
-    )
-    finder = add_training("tune-finder", _tune_finder, "fine-tune the model that finds answers in quotes")
-    finder.add_argument("--from", dest="start", type=Path, metavar="FILE", help="an adapter to continue from")
-    add_training("tune-embedder", _tune_embedder, "fine-tune the model for the search by meaning")
-
-    calibrate = add("calibrate", _calibrate, "fit the ranking and its threshold to students' questions")
-    calibrate.add_argument("--data", type=Path, default=DEFAULT_DATA)
-    calibrate.add_argument(
-        "--model",
-        type=Path,
-        help="a reranker from `tune` (default: the tutor's own); calibration.json is written there",
-    )
-    calibrate.add_argument(
-        "--multilingual",
-        action="store_true",
-        help="fit the models for other languages; needs no other option",
-    )
-    calibrate.add_argument(
-        "--notes", type=Path, metavar="DIR", help="fit the order of paragraphs to the lecture notes in DIR"
-    )
-    calibrate.add_argument(
-        "--read",
-        type=_positive,
-        default=1400,
-        metavar="N",
-        help="the number of questions to fit to, without near misses (1400)",
-    )
-
-    drafts = add("drafts", _drafts, "write drafts of short answers, or fit the check to labelled drafts")
-    drafts.add_argument("--data", type=Path, default=DEFAULT_DATA)
-    drafts.add_argument(
-        "--questions", type=_positive, default=500, metavar="N", help="number of questions (500)"
-    )
-    action = drafts.add_mutually_exclusive_group(required=True)
-    action.add_argument("--out", type=Path, metavar="FILE.jsonl", help="write drafts to be labelled")
-    action.add_argument(
-        "--judged", type=Path, metavar="FILE.jsonl", help='fit the check to drafts with a value for "right"'
-    )
 
     evaluate = add("evaluate", _evaluate, "evaluate the tutor on a course")
     evaluate.add_argument(
@@ -303,7 +253,7 @@ def _load_pipeline(options: argparse.Namespace, stop: Stop) -> Pipeline:
 
     generation = Generation(*_lengths(options), options.reasoning_effort)
     explains = options.mode == "explain"
-    return load_remote(options.base_url, options.model, generation, WEIGHTS, stop, explains=explains)
+    return load_remote(options.base_url, options.model, generation, stop, explains=explains)
 
 
 def _loader(options: argparse.Namespace) -> HubLoader | None:
@@ -350,92 +300,6 @@ def _avoid_busy_waiting() -> None:
     """Makes idle threads sleep instead of spinning, which would use ten times the CPU time of the answers
     on a busy machine. Must run before the libraries of the models are imported."""
     os.environ.setdefault("OMP_WAIT_POLICY", "PASSIVE")
-
-
-def _train(options: argparse.Namespace) -> None:
-    from tutor.backends.gpt2_weights import gpt2
-    from tutor.service.loading import load_finder
-    from tutor.training.data import ANSWERS, check
-    from tutor.training.short_answers import train_short_answers
-
-    check(options.data, ANSWERS)
-    base, finder = gpt2(None).download(), load_finder(WRITER)
-    train_short_answers(
-        options.data, base, finder, options.out, options.minutes, options.device, options.start
-    )
-
-
-def _tune(options: argparse.Namespace) -> None:
-    from tutor.backends.cross_encoder import UNTUNED
-    from tutor.service.loading import READER, load_index
-    from tutor.training.data import ANSWERS, FILES, HARD_NEGATIVES, check
-    from tutor.training.paragraph_reranker import tune_on_paragraphs
-    from tutor.training.reranker import tune
-
-    check(options.data, (*FILES, ANSWERS[0], HARD_NEGATIVES[0]))
-    if options.notes:
-        start = options.start or WEIGHTS / READER
-        tune_on_paragraphs(
-            options.data, options.notes, UNTUNED.download(), start, options.out, options.minutes
-        )
-        return
-    tune(options.data, UNTUNED.download(), options.out, options.minutes, load_index(WEIGHTS), options.start)
-
-
-def _tune_finder(options: argparse.Namespace) -> None:
-    from tutor.backends.answer_finder import answer_finder
-    from tutor.training.answer_finder import tune_finder
-    from tutor.training.data import ANSWERS, FILES, HARD_NEGATIVES, check
-
-    check(options.data, (*FILES, ANSWERS[0], HARD_NEGATIVES[0]))
-    base = answer_finder(None).download()
-    tune_finder(options.data, base, options.out, options.minutes, options.start)
-
-
-def _tune_embedder(options: argparse.Namespace) -> None:
-    from tutor.backends.embedder import embedder
-    from tutor.training.data import check
-    from tutor.training.embedder import tune_embedder
-
-    check(options.data)
-    tune_embedder(options.data, embedder(None).download(), options.out, options.minutes)
-
-
-def _calibrate(options: argparse.Namespace) -> None:
-    from tutor.backends.cross_encoder import CrossEncoder
-    from tutor.service.loading import READER, load_finder, load_index, load_multilingual_models
-    from tutor.training.calibrate import calibrate, calibrate_multilingual
-    from tutor.training.data import FILES, HARD_NEGATIVES, check
-    from tutor.training.paragraph_weights import fit_paragraphs
-
-    if options.multilingual:
-        index, (embedder, reranker) = load_index(WEIGHTS), load_multilingual_models()
-        index.add_multilingual(embedder)
-        calibrate_multilingual(reranker, index, WEIGHTS)
-        return
-    reader, out = options.model or WEIGHTS / READER, options.model or WEIGHTS
-    if options.notes:
-        fit_paragraphs(options.notes, CrossEncoder(reader), load_index(WEIGHTS), out)
-        return
-    check(options.data, (*FILES, HARD_NEGATIVES[1]))
-    reranker = CrossEncoder(reader)
-    calibrate(options.data, reranker, load_index(WEIGHTS), load_finder(WRITER), out, options.read)
-
-
-def _drafts(options: argparse.Namespace) -> None:
-    from tutor.service.loading import load_index, load_pipeline, load_short_answers
-    from tutor.training.data import FILES, HARD_NEGATIVES, check
-    from tutor.training.draft_check import fit_check, held_out_questions, write_drafts
-
-    if options.judged:
-        fit_check(options.judged, WRITER)
-    else:
-        check(options.data, (*FILES, HARD_NEGATIVES[1]))
-        pipeline = load_pipeline(None, WEIGHTS, Mode.QUOTED)
-        pipeline.short_answers = short_answers = load_short_answers(WRITER)
-        pipeline.index = load_index(WEIGHTS)
-        questions = held_out_questions(options.data, pipeline.index)
-        write_drafts(pipeline, short_answers, questions, options.questions, options.out)
 
 
 def _evaluate(options: argparse.Namespace) -> None:

@@ -4,10 +4,8 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from tutor.conversation import Conversation
-from tutor.excerpts import widened
 from tutor.selection import Selection, Span, joined
 from tutor.types import Answer, AnswerPart, Mode, Passage, Policy, Question, Quote, Slot, Study
-from tutor.wording import Query
 
 NOT_COVERED = "I found nothing in the materials about this."
 NOTHING_MORE = "I found nothing more on this in the course than what I have shown."
@@ -15,9 +13,7 @@ NOTHING_MORE = "I found nothing more on this in the course than what I have show
 MAY_HELP = "Closest in the course:"
 
 
-def render(
-    question: Question, query: Query, selection: Selection, conversation: Conversation | None = None
-) -> Answer:
+def render(question: Question, selection: Selection, conversation: Conversation | None = None) -> Answer:
     """The text of an answer is its quotes and white space, nothing else. If the policy allows only hints, the
     quotes become references to their passages."""
     passages, confidence = question.passages, selection.confidence
@@ -28,7 +24,7 @@ def render(
         numbers = dict.fromkeys(span.passage for span in selection.spans)
         quotes = tuple(passage_reference(number, passages[number]) for number in numbers)
     else:
-        spans = widened(query, passages, selection, conversation)
+        spans = joined(passages, [*selection.around, *selection.spans])
         quotes = tuple(cut_quote(passages, span, selection.spans) for span in spans)
     if selection.corrects or not selection.is_sure:
         # The reranker doubts too many true premises for a verdict, so the student is asked to compare.

@@ -6,12 +6,12 @@ from dataclasses import replace
 from functools import cached_property, partial
 from itertools import groupby
 
-from tutor.comparisons import Comparison
+from documents.language.languages import is_english
 from tutor.keywords import terms
 from tutor.moves import content_terms, name_in, own_terms
-from tutor.question_type import parse_question
+from tutor.question_type import compared, complete_names
 from tutor.selection import Span, section_of
-from tutor.types import Passage, Place, QuestionType, Study, Turn
+from tutor.types import Passage, Place, Study, Turn
 from tutor.units import Unit, units
 from tutor.wording import as_one_query, refers_back
 
@@ -61,9 +61,9 @@ class Conversation:
     @cached_property
     def compared(self) -> tuple[str, ...]:
         """The two things of the latest comparison, if there was one."""
-        asked = (parse_question(turn.query) for turn in reversed(self.turns) if not refers_back(turn.query))
-        sides = next((each.subjects for each in asked if each.type is QuestionType.COMPARISON), ())
-        return tuple(Comparison(sides, self.passages).names) if sides else ()
+        asked = (compared(turn.query) for turn in reversed(self.turns) if not refers_back(turn.query))
+        sides = next(filter(None, asked), ())
+        return tuple(complete_names(sides, self.passages)) if sides else ()
 
     def with_side_named(self, message: str) -> tuple[str, str]:
         """Replaces "the latter" or "the first one" by its name. Returns the message and that name."""
@@ -94,18 +94,6 @@ class Conversation:
         """Whether a part of it was a highlight."""
         marks = (each for reply in self.replies for each in reply if each.passage == span.passage)
         return any(each.start < span.end and span.start < each.end for each in marks)
-
-    def repeats(self, spans: Iterable[Span]) -> bool:
-        """Whether an earlier reply had exactly these marks."""
-        return bool(quoted := set(spans)) and quoted in map(set, self.replies)
-
-    def was_answer(self, number: int, unit: Unit) -> bool:
-        """Whether a sure reply began with this unit."""
-        return any(
-            turn.is_sure and each.passage == number and unit.start <= each.start < unit.end
-            for turn, spans in zip(self.turns, self.replies, strict=True)
-            for each in spans[:1]
-        )
 
     def closeness(self, number: int, unit: Unit) -> float:
         """How close a unit in passage `number` is to the focus: 1 right after it, 0 in another material."""
@@ -172,6 +160,15 @@ class Conversation:
             name = [word for word in name_in(turn.query).split() if own_terms(word)]
             subject = _phrase(self._quoted_words(spans), name, subject) or subject
         return " ".join(subject[:SUBJECT_WORDS_MAX])
+
+    def subject_share(self, text: str) -> float:
+        """The share of the subject's terms in the text. The materials may lack all words of a foreign
+        question, so the heading of its answer stands for it."""
+        subject = self.subject
+        if self.focus and not is_english(self.turns[0].query):
+            subject = self.passages[self.focus[0].passage].heading or subject
+        wanted, present = set(content_terms(subject)), set(terms(text))
+        return sum(any(stands_for(each, to) for to in present) for each in wanted) / max(1, len(wanted))
 
     def _quoted_words(self, spans: Sequence[Span]) -> list[str]:
         return _WORD.findall(self.text(spans[0])) if spans else []

@@ -1,4 +1,4 @@
-"""The rules that every draft of a short answer must follow, before the check rates it."""
+"""The rules that every draft of a short answer must follow."""
 
 import re
 from collections import Counter
@@ -21,12 +21,11 @@ from tutor.question_type import (
     asks_meaning,
     asks_reason,
     asks_two_things,
+    compared,
     is_choice,
-    parse_question,
     proper_names,
 )
 from tutor.text import sentences
-from tutor.types import QuestionType
 
 _REFERENCE = re.compile(
     r"\b(?:the (?:first|second|third|last|former|latter|reverse|opposite|two|three|four)|(?<!up )to one|none)"
@@ -160,14 +159,14 @@ def _refers_elsewhere(statement: str, question: str) -> bool:
 
 
 def _answers_whole_question(statement: str, question: str, text: str) -> bool:
-    used, parsed = set(terms(statement)), parse_question(question)
+    used = set(terms(statement))
     if asks_two_things(question):
         return False
     if letters := abbreviation_asked(question):
         initials = (each[0] for each in words(statement) if each != letters)
         return all(each in initials for each in letters)
-    if parsed.type is QuestionType.COMPARISON:
-        one, other = (set(terms(subject)) for subject in parsed.subjects)
+    if sides := compared(question):
+        one, other = (set(terms(subject)) for subject in sides)
         return one ^ other <= used
     if asks_reason(question) and _only_describes(statement, text):
         return False

@@ -3,9 +3,8 @@
 import re
 from dataclasses import dataclass, replace
 from difflib import SequenceMatcher
-from typing import NamedTuple, Protocol
+from typing import Protocol
 
-from tutor.keywords import terms
 from tutor.text import sentences
 
 END_OF_TEXT = "<|endoftext|>"
@@ -42,21 +41,12 @@ _COMMON = frozenset(
 _ENDINGS = ("", "e", "s", "es", "ed", "ing")
 
 
-class Token(NamedTuple):
-    """Characters `start` to `end` of a text, and the probability that they are part of the answer."""
-
-    start: int
-    end: int
-    probability: float
-
-
 @dataclass(frozen=True, slots=True)
 class Span:
     """Characters `start` to `end` of a text, which answer a question best.
 
     Three fields are log odds. `score`: that the text answers. `contradicts`: that it contradicts the
     question. `yes`: that the answer is yes rather than no, if the question asks for that.
-    `tokens`: for all tokens of the text, how likely they are part of the answer; may be empty.
     """
 
     start: int
@@ -64,7 +54,6 @@ class Span:
     score: float
     contradicts: float = 0.0
     yes: float = 0.0
-    tokens: tuple[Token, ...] = ()
 
 
 class Finder(Protocol):
@@ -97,8 +86,7 @@ class Evidence:
         found = finder.find(question, str(self), start)
         if found is None:
             return None
-        tokens = tuple(Token(each.start - start, each.end - start, each.probability) for each in found.tokens)
-        return replace(found, start=max(0, found.start - start), end=found.end - start, tokens=tokens)
+        return replace(found, start=max(0, found.start - start), end=found.end - start)
 
     def marked(self, span: Span) -> str:
         """The evidence with MARKS around the whole words of `span`."""
@@ -133,17 +121,6 @@ def permitted_words(question: str, evidence: str) -> frozenset[str]:
 
 def without_verdict(draft: str) -> str:
     return draft.removeprefix(YES).removeprefix(NO)
-
-
-def term_probabilities(text: str, span: Span) -> dict[str, float]:
-    """For each term of `text`, the probability that it is part of the answer."""
-    tokens = span.tokens or (Token(span.start, span.end, 1.0),)
-    result: dict[str, float] = {}
-    for word in _WORD.finditer(text):
-        parts = [each.probability for each in tokens if each.start < word.end() and each.end > word.start()]
-        for term in terms(word.group()):
-            result[term] = max([result.get(term, 0.0), *parts])
-    return result
 
 
 def first_sentence(text: str) -> str:

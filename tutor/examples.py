@@ -6,17 +6,18 @@ words of the idea that it shows.
 
 import re
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import groupby, islice
 
 from documents.language.languages import is_english
-from tutor.conversation import Conversation, stands_for
+from tutor.conversation import Conversation
 from tutor.keywords import terms
-from tutor.moves import EXAMPLE, Move, content_terms, named_move
+from tutor.moves import EXAMPLE, Move, content_terms, move_called
 from tutor.non_answers import non_answer_starts
-from tutor.selection import Selection, joined, section_of, spans_of
+from tutor.paragraphs import Placed
+from tutor.selection import NOTHING, Selection, joined, section_of, spans_of
 from tutor.text import is_code
-from tutor.types import Passage
+from tutor.types import Passage, Place, Turn
 from tutor.units import Kind, Unit, units
 from tutor.wording import Query
 
@@ -26,11 +27,13 @@ INTRODUCED_BLOCKS = 4
 """The point of a listing or a formula is often made after it."""
 LABEL_WORDS_MAX = 3
 """Such a line between two blocks of code, as "Output:" is, does not end the listing."""
-SECTION, LISTING, SENTENCE, GUESS = 1.5, 1.0, 0.6, 0.0
+SECTION, LISTING, SENTENCE, GUESS = 2.3, 1.0, 0.6, 0.0
 """The weights of the forms: a section that is an example, code, a sentence with a mark, and one with a number
 or a name. They are added to the closeness."""
 SUBJECT_WEIGHT = 0.4
 """The weight of the share of the subject's terms, once for the heading and once for the text."""
+FOLLOWING_CHARS_MAX = 800
+"""An example so soon after the highlight needs no word of the subject."""
 NEAR_CHARS = 3_000
 """An example that is further from the answer does not belong to it by its place."""
 
@@ -47,54 +50,40 @@ _FORMS = {
     "formula": r"\w+\)? ?[=≈<>≤≥] ?\W?\w+|divided by|\w+\)? [−+*/×] \(?\w+",
 }
 """How each of the three looks within prose."""
-_NOTHING = Selection((), 0.0, is_sure=False)
-
-_Placed = tuple[int, Unit]
-"""A unit with the number of its passage."""
 
 
 @dataclass(frozen=True, slots=True)
 class _Example:
-    parts: Sequence[_Placed]
+    parts: Sequence[Placed]
     form: float
 
 
-def select_example(conversation: Conversation, move: Move, *, only_new: bool = False) -> Selection:
-    """Selects the best one that the student has not read yet. Failing that, a first request gets one that was
-    part of an earlier answer, unless `only_new` is set. The selection is empty if there is none."""
+def select_example(conversation: Conversation, move: Move) -> Selection:
+    """Selects the best one on the conversation's subject that the student has not read yet, if any."""
     found = [
-        (value, example)
+        example
         for section in _sections(conversation)
         if not (move.name == EXAMPLE and _is_shown_slide(conversation, section))
         for example in _examples(conversation, section, move)
-        if (value := _value(conversation, example)) is not None
+        if _is_on_subject(conversation, example) and not _was_shown(conversation, example.parts)
     ]
-    unread = [each for each in found if not _was_shown(conversation, each[1].parts)]
-    if (
-        unread
-        or only_new
-        or any(named_move(turn.query, conversation.subject) is move for turn in conversation.turns)
-    ):
-        found = unread
     if not found:
-        return _NOTHING
-    _, best = max(found, key=lambda each: each[0])
-    spans = joined(
-        conversation.passages,
-        [span for number, unit in _beginning(best.parts) for span in spans_of(number, [unit])],
-    )
-    if conversation.repeats(spans):
-        return _NOTHING
-    section = section_of(conversation.passages[best.parts[0][0]])
-    is_at_answer = conversation.is_focus_sure and (
-        section in conversation.sections
-        or _follows_answer(conversation, best)
-        or (_is_near_slide(conversation, best) and _has_title_from_answer(conversation, best))
-    )
-    is_subject_sure = conversation.is_focus_sure or _subject(conversation) == conversation.subject
-    is_on_subject = is_at_answer or (is_subject_sure and max(_subject_shares(conversation, best)) == 1.0)
-    is_sure = best.form > GUESS and is_on_subject
-    return Selection(spans, conversation.closeness(*best.parts[0]), is_sure)
+        return NOTHING
+    best = max(found, key=lambda each: _value(conversation, each))
+    spans = [span for number, unit in _beginning(best.parts) for span in spans_of(number, [unit])]
+    is_named = is_english(conversation.turns[0].query) and max(_subject_shares(conversation, best)) == 1.0
+    is_sure = best.form > GUESS and (conversation.is_focus_sure or is_named)
+    return Selection(joined(conversation.passages, spans), conversation.closeness(*best.parts[0]), is_sure)
+
+
+def select_first_example(subject: str, passages: Sequence[Passage], about: Selection) -> Selection:
+    """Selects an example beside the text `about` the subject. Without one, that text may help."""
+    for span in about.spans[:1]:
+        start = passages[span.passage].offset + span.start
+        turn = Turn(subject, (Place(passages[span.passage].material_id, start, start + 1),), is_sure=True)
+        if (example := select_example(Conversation([turn], passages), move_called(EXAMPLE))).spans:
+            return example
+    return replace(about, is_sure=False)
 
 
 def shows(move: Move, text: str) -> bool:
@@ -102,29 +91,34 @@ def shows(move: Move, text: str) -> bool:
     return move.name in _FORMS and bool(re.search(rf"\b(?:{_FORMS[move.name]})\b", text, re.IGNORECASE))
 
 
-def _value(conversation: Conversation, example: _Example) -> float | None:
-    """Returns None for an example of something else."""
+def _is_on_subject(conversation: Conversation, example: _Example) -> bool:
+    """An example belongs to the subject by its place beside the answer, or by its words."""
     number, first = example.parts[0]
-    section, closeness = section_of(conversation.passages[number]), conversation.closeness(number, first)
-    in_heading, in_text = (
-        (1.0, 1.0) if _follows_answer(conversation, example) else _subject_shares(conversation, example)
-    )
-    belongs = (
-        section in conversation.sections
-        or (example.form > GUESS and in_text > 0 and section in conversation.quoted_sections)
-        or (example.form == SECTION and section in conversation.next_sections)
-        or _is_near_slide(conversation, example, or_before=in_text > 0)
-        or (example.form >= LISTING and (in_heading == 1.0 or (in_text == 1.0 and closeness > 0)))
-    )
-    return example.form + closeness + SUBJECT_WEIGHT * (in_heading + in_text) if belongs else None
+    passage = conversation.passages[number]
+    in_heading, in_text = _subject_shares(conversation, example)
+    if section_of(passage) in conversation.sections:
+        return in_text > 0 or _follows_closely(conversation, example)
+    if example.form == SECTION and section_of(passage) in conversation.next_sections:
+        return ":" not in passage.heading or in_text > 0  # "Example: queues" names its own subject
+    if _is_near_slide(conversation, example):
+        title = content_terms(EXAMPLE_HEADING.sub("", passage.heading))
+        return in_text > 0 or any(each in terms(conversation.text(conversation.focus[0])) for each in title)
+    is_named = in_heading == 1.0 or (in_text == 1.0 and conversation.closeness(number, first) > 0)
+    return example.form >= LISTING and is_named
 
 
-def _follows_answer(conversation: Conversation, example: _Example) -> bool:
-    """Whether it is the section after the answer, unless it has its own title and nothing of the subject."""
-    passage = conversation.passages[example.parts[0][0]]
-    if example.form != SECTION or section_of(passage) not in conversation.next_sections:
-        return False
-    return ":" not in passage.heading or any(_subject_shares(conversation, example))
+def _follows_closely(conversation: Conversation, example: _Example) -> bool:
+    passages, (number, first) = conversation.passages, example.parts[0]
+    start = passages[number].offset + first.start
+    return any(
+        0 <= start - passages[each.passage].offset - each.start <= FOLLOWING_CHARS_MAX
+        for each in conversation.focus
+    )
+
+
+def _value(conversation: Conversation, example: _Example) -> float:
+    named = sum(_subject_shares(conversation, example))
+    return example.form + conversation.closeness(*example.parts[0]) + SUBJECT_WEIGHT * named
 
 
 def _is_slide(passage: Passage) -> bool:
@@ -135,54 +129,36 @@ def _is_slide(passage: Passage) -> bool:
     return 2 * sum(each.kind is Kind.ITEM for each in found) > len(found)
 
 
-def _is_shown_slide(conversation: Conversation, section: Sequence[_Placed]) -> bool:
+def _is_shown_slide(conversation: Conversation, section: Sequence[Placed]) -> bool:
     """The picture of a quote has shown all of its slide."""
     passage = conversation.passages[section[0][0]]
     return section_of(passage) in conversation.quoted_sections and _is_slide(passage)
 
 
-def _is_near_slide(conversation: Conversation, example: _Example, *, or_before: bool = False) -> bool:
-    """Whether it has the title of an example, and comes a few slides after the answer."""
+def _is_near_slide(conversation: Conversation, example: _Example) -> bool:
+    """Whether it has the title of an example, and is a few slides from the answer."""
     there = conversation.passages[example.parts[0][0]]
     return example.form == SECTION and any(
         here.material_id == there.material_id
-        and (-NEAR_CHARS if or_before else 0) < there.offset - here.offset <= NEAR_CHARS
+        and abs(there.offset - here.offset) <= NEAR_CHARS
         and (_is_slide(here) or _is_slide(there))
         for here in (conversation.passages[each.passage] for each in conversation.focus)
     )
 
 
-def _has_title_from_answer(conversation: Conversation, example: _Example) -> bool:
-    title = EXAMPLE_HEADING.sub("", conversation.passages[example.parts[0][0]].heading)
-    answer = " ".join(conversation.passages[each.passage].text for each in conversation.focus)
-    return not set(content_terms(title)).isdisjoint(terms(answer))
-
-
 def _subject_shares(conversation: Conversation, example: _Example) -> tuple[float, float]:
     """Returns the share of the subject's terms in the heading, and that in heading and text together."""
-    subject = set(content_terms(_subject(conversation)))
-
-    def share(text: str) -> float:
-        present = set(terms(text))
-        return sum(any(stands_for(each, to) for to in present) for each in subject) / max(1, len(subject))
-
     heading = conversation.passages[example.parts[0][0]].heading
-    return share(heading), share(" ".join([heading, *(unit.in_context for _, unit in example.parts)]))
+    text = " ".join([heading, *(unit.in_context for _, unit in example.parts)])
+    return conversation.subject_share(heading), conversation.subject_share(text)
 
 
-def _subject(conversation: Conversation) -> str:
-    """The materials may lack all words of a foreign question, so the heading of its answer stands for it."""
-    if conversation.focus and not is_english(conversation.turns[0].query):
-        return conversation.passages[conversation.focus[0].passage].heading or conversation.subject
-    return conversation.subject
-
-
-def _sections(conversation: Conversation) -> Iterator[list[_Placed]]:
+def _sections(conversation: Conversation) -> Iterator[list[Placed]]:
     """Yields the units of each section in reading order, without exercises."""
     query = Query(conversation.subject, conversation.subject)
     ordered = sorted(enumerate(conversation.passages), key=lambda each: (each[1].material_id, each[1].offset))
     for _, passages in groupby(ordered, lambda each: section_of(each[1])):
-        section: list[_Placed] = []
+        section: list[Placed] = []
         for number, passage in passages:
             exercises = non_answer_starts(query, passage)
             section += [(number, unit) for unit in units(passage.text) if unit.start not in exercises]
@@ -190,7 +166,7 @@ def _sections(conversation: Conversation) -> Iterator[list[_Placed]]:
             yield section
 
 
-def _examples(conversation: Conversation, section: Sequence[_Placed], move: Move) -> Iterator[_Example]:
+def _examples(conversation: Conversation, section: Sequence[Placed], move: Move) -> Iterator[_Example]:
     if move.name == EXAMPLE and EXAMPLE_HEADING.search(conversation.passages[section[0][0]].heading):
         # It cannot be understood from its middle, so only a long one is continued.
         rest = [each for each in section if not conversation.has_shown(*each)]
@@ -204,8 +180,8 @@ def _examples(conversation: Conversation, section: Sequence[_Placed], move: Move
             while not _has_code(parts[-1][1]) and parts[-1][1].text.endswith(":"):
                 parts.pop()
             is_faulty = any(_ERROR_MESSAGE.search(unit.text) for _, unit in parts)
-            is_rule = move.name == EXAMPLE and all(_FORMULA.search(unit.text) for _, unit in parts[:1])
-            yield _Example(parts, GUESS if is_rule else SENTENCE if is_faulty else LISTING)
+            if not (move.name == EXAMPLE and _FORMULA.search(parts[0][1].text)):
+                yield _Example(parts, SENTENCE if is_faulty else LISTING)
         else:
             for paragraph in run:
                 yield from _in_prose(paragraph, section, move)
@@ -216,7 +192,7 @@ def _has_code(unit: Unit) -> bool:
     return unit.kind is Kind.CODE or any(map(is_code, unit.text.split("\n")))
 
 
-def _may_be_in_listing(paragraph: Sequence[_Placed]) -> bool:
+def _may_be_in_listing(paragraph: Sequence[Placed]) -> bool:
     """Comments, imports and output stand between blocks of code. Unlike prose, they end no sentence."""
     found = [unit for _, unit in paragraph]
     if found[-1].kind in (Kind.ITEM, Kind.ROW):
@@ -228,7 +204,7 @@ def _may_be_in_listing(paragraph: Sequence[_Placed]) -> bool:
     return found[0].kind is Kind.CODE or not any(each.text.endswith((".", "?", "!")) for each in found)
 
 
-def _in_prose(paragraph: Sequence[_Placed], section: Sequence[_Placed], move: Move) -> Iterator[_Example]:
+def _in_prose(paragraph: Sequence[Placed], section: Sequence[Placed], move: Move) -> Iterator[_Example]:
     """An example runs from its mark to the end of the paragraph, and includes what that introduces."""
     last = paragraph[-1][1]
     following = section[section.index(paragraph[-1]) + 1 :] if last.text.endswith(":") else []
@@ -241,11 +217,11 @@ def _in_prose(paragraph: Sequence[_Placed], section: Sequence[_Placed], move: Mo
             yield _Example([*paragraph[at:], *introduced], GUESS)
 
 
-def _was_shown(conversation: Conversation, parts: Sequence[_Placed]) -> bool:
+def _was_shown(conversation: Conversation, parts: Sequence[Placed]) -> bool:
     return all(conversation.has_shown(*each) for each in _beginning(parts))
 
 
-def _beginning(parts: Sequence[_Placed]) -> Iterator[_Placed]:
+def _beginning(parts: Sequence[Placed]) -> Iterator[Placed]:
     words = 0
     for number, unit in parts:
         yield number, unit

@@ -26,10 +26,11 @@ from tutor.generative import (
     is_abstention,
     is_best_doubtful,
     match_quotes,
+    ranking_of,
+    unsure_reply,
 )
+from tutor.opened import opened_reply
 from tutor.pipeline import Sources, StreamedPart
-from tutor.ranking import Calibration
-from tutor.selection import select_suggestions
 from tutor.study.replies import only_quotes
 from tutor.text import visible
 from tutor.types import Answer, Explaining, Mode, Passage, Policy, Question
@@ -89,8 +90,8 @@ class ExplainingPipeline(GenerativePipeline):
     mode_name = "explain"
     shares_answers = False
 
-    def __init__(self, backend: ChatModel, calibration: Calibration) -> None:
-        super().__init__(backend, calibration)
+    def __init__(self, backend: ChatModel) -> None:
+        super().__init__(backend)
         self._chat = backend
 
     def stream(self, question: Question, stop: Stop) -> Iterator[StreamedPart]:
@@ -113,10 +114,11 @@ class ExplainingPipeline(GenerativePipeline):
 
         The answer reports whether the prompt had earlier turns or the opened item, because the node then
         hides it from the staff."""
-        from_opened = self._from_opened(question, stop) if question.opened else None
+        asking = self.asking(stop)
+        from_opened = opened_reply(asking, question) if question.opened else None
         if from_opened and not explaining.with_opened:
             return None
-        result = self.results(question, stop)[0]
+        result = asking.results(question)[0]
         # The words of the materials cannot show that a message refers to the model's words.
         follows_explanation = bool(explaining.earlier and explaining.earlier[-1].explanation)
         continues = bool(
@@ -124,14 +126,14 @@ class ExplainingPipeline(GenerativePipeline):
             or (from_opened and question.turns)
             or (follows_explanation and not result.selection.is_sure)
         )
-        ranking = self._ranking(question, result.turn, stop)
+        ranking = ranking_of(asking, question, result.turn)
         if is_best_doubtful(question.passages, ranking):
             return None
         passages = best_last(question.passages if continues else question.own_passages, ranking)
         texts = [f"{each.heading}\n{each.text}" for each in passages]
         opened: list[Passage] = []
         if explaining.with_opened and (from_opened or continues or brings_own_problem(explaining.message)):
-            opened_ranking = self.rank(as_one_query(question.query), question.opened, stop)
+            opened_ranking = asking.rank(as_one_query(question.query), question.opened)
             if is_best_doubtful(question.opened, opened_ranking):
                 return None
             opened = best_last(question.opened, opened_ranking)
@@ -141,8 +143,9 @@ class ExplainingPipeline(GenerativePipeline):
         reply = self._chat.explain(_task(TASK, explaining, earlier), texts, stop)
         answer = read_explanation(reply, question.quotable if opened else question.passages)
         if answer is None:
-            unsure = select_suggestions(question.query, question.passages, ranking)
-            return from_opened or replace(self.render(question, unsure), continues=bool(result.turn))
+            return from_opened or replace(
+                unsure_reply(asking, question, ranking), continues=bool(result.turn)
+            )
         return replace(answer, continues=continues, refers_to_opened=bool(opened))
 
 

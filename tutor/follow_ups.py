@@ -1,4 +1,4 @@
-"""Reads a message with the turns before it: whether it continues them, as which question, and what to prefer.
+"""Reads a message with the turns before it: whether it continues them, and as which question.
 
 `training.follow_ups` fits the weights.
 """
@@ -6,18 +6,16 @@
 import json
 import math
 import re
-from collections.abc import Collection, Mapping
-from dataclasses import dataclass, replace
+from collections.abc import Collection
+from dataclasses import dataclass
 from functools import cache, cached_property
 from pathlib import Path
 
 from documents.language.scripts import word_count
-from tutor.conversation import Conversation, stands_for
-from tutor.features import Candidate, are_about_rules
+from tutor.conversation import SAME_MATERIAL, Conversation, stands_for
 from tutor.index import Index
 from tutor.keywords import Bm25, terms
 from tutor.moves import (
-    MORE,
     Move,
     content_terms,
     has_foreign_terms,
@@ -27,13 +25,14 @@ from tutor.moves import (
     own_terms,
     without_lead,
 )
+from tutor.paragraphs import Paragraph
 from tutor.question_type import asks_meaning
-from tutor.ranking import sigmoid
-from tutor.selection import section_of
+from tutor.selection import Span, section_of
 from tutor.units import under_heading, windows
 from tutor.wording import (
     WORDS_MIN,
     Query,
+    are_about_rules,
     as_one_query,
     back_reference,
     brings_own_problem,
@@ -54,6 +53,7 @@ POSSIBLE_MIN, POSSIBLE_RULE_MIN, UNKNOWN_WORDS_MIN = 0.2, 0.5, 0.85
 """A message that is less likely to continue the conversation is only answered alone."""
 CLEAR_MIN, CLEAR_RULE_MIN = 0.5, 0.98
 """A message clearly continues with this probability. In a question on rules, "it" is often the course."""
+REPEATED_SHARE_MIN = 0.5
 COUNTED_TERMS_MAX = 8
 WEIGHTS_FILE = Path(__file__).with_name("weights") / "follow_ups.json"
 
@@ -78,7 +78,6 @@ class FollowUp:
     """The message without what leads in, such as "ok, got it.", and with a name for "the latter"."""
     changes_subject: bool = False
     """The student has said so, or the message has code or several questions, or is a foreign question."""
-    unskimmed: Conversation | None = None
 
     @classmethod
     def read(cls, message: str, conversation: Conversation, index: Index | None) -> FollowUp:
@@ -92,19 +91,12 @@ class FollowUp:
         if has_foreign_terms(text):
             changes |= not _GERMAN_REFERENCE.search(text)
             changes &= not (named_move(text, conversation.subject) or move_of(text, index))
-        read = cls(conversation, index, message, text, changes)
-        # The answer to a question often stands beside an earlier mark. Only "more" needs text that is new.
-        wants_new_text = not changes and read.is_open and read.move is not None and read.move.name == MORE
-        return (
-            read
-            if wants_new_text
-            else replace(read, conversation=conversation.skimmed(), unskimmed=conversation)
-        )
+        return cls(conversation, index, message, text, changes)
 
-    @property
-    def with_all_quotes(self) -> Conversation:
-        """`conversation` may know only the highlights, so that the answer can stand beside them."""
-        return self.unskimmed or self.conversation
+    @cached_property
+    def own_terms(self) -> list[str]:
+        """The terms that the message adds to the conversation."""
+        return [] if self.is_open else own_terms(self.text)
 
     @cached_property
     def move(self) -> Move | None:
@@ -170,7 +162,8 @@ class FollowUp:
         """The probability that the message continues the conversation."""
         if self.changes_subject or self.needs_turns or has_foreign_terms(self.text):
             return float(not self.changes_subject)
-        return sigmoid(_weighted("continues", self.signs))
+        odds = sum(_weights().get(name, 0.0) * value for name, value in self.signs.items())
+        return (1 + math.tanh(odds / 2)) / 2
 
     @property
     def may_continue(self) -> bool:
@@ -250,31 +243,23 @@ class FollowUp:
 
     def share_in(self, present: Collection[str]) -> float:
         """The share of the message's terms that are present, weighted by their rarity."""
-        weights = self._weights
+        weights = self._rarities
         found = (weight for each, weight in weights.items() if any(stands_for(each, to) for to in present))
         return sum(found) / (sum(weights.values()) or 1.0)
 
-    def preference(self, candidate: Candidate) -> float:
-        """The log odds that are added to the candidate's score in each step of the ranking."""
-        return _weighted("preference", self.features_of(candidate))
+    def repeats(self, span: Span) -> bool:
+        """Whether the span was a highlight, and has too few of the message's terms to answer again."""
+        has_terms = (
+            not self.is_open and self.share_in(terms(self.conversation.text(span))) >= REPEATED_SHARE_MIN
+        )
+        return self.conversation.has_highlighted(span) and not has_terms
 
-    def features_of(self, candidate: Candidate) -> dict[str, float]:
-        """An earlier quote counts less the more of the message's terms it has: it may answer again."""
-        conversation, number, unit = self.conversation, candidate.passage, candidate.unit
-        share = 0.0 if self.is_open else self.share_in(terms(unit.alone))
-        # "And Raft?" asks the last question about something else, which may be anywhere.
-        closeness = conversation.closeness(number, unit) * (self._words_nearby if self._repeated else 1.0)
-        return {
-            "closeness": 5 * closeness / self._independence,
-            "own_terms": 5 * share,
-            "own_meaning": 0.0 if self.is_open else 10 * self._similarities.get(number, 0.0),
-            "answered": 5 * conversation.was_answer(number, unit) * (1 - share / 2),
-        }
-
-    @cached_property
-    def _independence(self) -> float:
-        """The more a message says itself, the less it matters where the last answer stood."""
-        return 1.0 if self.is_open else math.sqrt(max(1, len(own_terms(self.text))))
+    def is_on_subject(self, paragraph: Paragraph) -> bool:
+        """Whether the paragraph stands near the last quote, or names the conversation's subject. A message
+        such as "and Raft?" brings its own."""
+        conversation = self.conversation
+        is_near = any(conversation.closeness(*each) > SAME_MATERIAL for each in paragraph.units)
+        return is_near or bool(self._name) or conversation.subject_share(paragraph.with_heading) >= 1 / 2
 
     @cached_property
     def _words_nearby(self) -> float:
@@ -319,7 +304,7 @@ class FollowUp:
         return float(self.index.question(word) @ self.index.question(self._name)) if self.index else 0.0
 
     @cached_property
-    def _weights(self) -> dict[str, float]:
+    def _rarities(self) -> dict[str, float]:
         return {term: self._windows.idf(term) for term in content_terms(self.text)}
 
     @cached_property
@@ -335,13 +320,8 @@ class FollowUp:
         return Bm25(self._window_terms)
 
 
-def _weighted(model: str, features: Mapping[str, float]) -> float:
-    weights = _fitted()[model]
-    return sum(weights.get(name, 0.0) * value for name, value in features.items())
-
-
 @cache
-def _fitted() -> dict[str, dict[str, float]]:
+def _weights() -> dict[str, float]:
     return dict(json.loads(WEIGHTS_FILE.read_text("utf-8")))
 
 

@@ -5,21 +5,22 @@ the shape of quotation marks. The quote is cut out of the passage. All other sen
 quoted.
 """
 
+import math
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
 from documents.model import DOUBTFUL
 from protos.shared.logs import Logger
-from tutor.answer import cut_quote, passage_reference
+from tutor.answer import cut_quote, passage_reference, render
+from tutor.asking import Asking, Result
 from tutor.backends.base import Generator
 from tutor.backends.chat_completion import NOT_COVERED, after_turns
-from tutor.cancellation import Stop
+from tutor.decision import closest, probability
 from tutor.follow_ups import FollowUp
-from tutor.later_answers import without_repetition
 from tutor.pipeline import Pipeline, Sources, StreamedPart, Text
-from tutor.ranking import Calibration, Ranking
-from tutor.selection import Selection, Span, select_suggestions
+from tutor.ranking import Ranking
+from tutor.selection import NOTHING, Selection, Span
 from tutor.text import sentences, visible
 from tutor.types import Answer, Mode, Passage, Policy, Question
 from tutor.units import SENTENCE_WORDS_MIN, Kind, units
@@ -44,8 +45,8 @@ class FreePipeline(Pipeline):
     mode = Mode.FREE
     mode_name = "free"
 
-    def __init__(self, backend: Generator, calibration: Calibration) -> None:
-        super().__init__(None, calibration)
+    def __init__(self, backend: Generator) -> None:
+        super().__init__(None)
         self.model, self.concurrency = backend.name, backend.concurrency
         self._backend = backend
 
@@ -53,47 +54,56 @@ class FreePipeline(Pipeline):
         """Hints are never generated."""
         return question.policy is not Policy.HINT
 
-    def _from_course(self, question: Question, stop: Stop) -> Iterator[StreamedPart]:
+    def _from_course(self, asking: Asking, question: Question) -> Iterator[StreamedPart]:
         """Raises Stopped."""
         if not self.generates(question):
-            yield from super()._from_course(question, stop)
+            yield from super()._from_course(asking, question)
             return
-        turn = self._as_turn(question, stop)
+        turn = _as_turn(asking, question)
         passages = question.passages if turn else question.own_passages
-        ranking = self._ranking(question, turn, stop)
+        ranking = ranking_of(asking, question, turn)
         if is_best_doubtful(passages, ranking):
-            yield from super()._from_course(question, stop)
+            yield from super()._from_course(asking, question)
             return
         sources = tuple(passage_reference(number, each) for number, each in enumerate(passages))
         yield Sources(sources)
         texts = [each.text for each in best_last(passages, ranking)]
         pieces = []
-        for piece in self._backend.generate(turn.query.text if turn else question.query, texts, stop):
+        for piece in self._backend.generate(turn.query.text if turn else question.query, texts, asking.stop):
             pieces.append(piece)
             yield Text(piece)
         yield Answer(Mode.FREE, "".join(pieces).strip(), sources, 0.0, continues=turn is not None)
 
-    def _as_turn(self, question: Question, stop: Stop) -> FollowUp | None:
-        """None unless the message continues its conversation, as far as words and meaning show."""
-        stop.check()
-        return self.results(question, stop)[0].turn if question.turns else None
 
-    def _ranking(self, question: Question, turn: FollowUp | None, stop: Stop) -> Ranking:
-        if turn is None:
-            return self.rank(as_one_query(question.query), question.own_passages, stop)
-        return self.rank(turn.query, turn.conversation.passages, stop, turn=turn)
+def _as_turn(asking: Asking, question: Question) -> FollowUp | None:
+    """None unless the message continues its conversation, as far as words and meaning show."""
+    return asking.results(question)[0].turn if question.turns else None
+
+
+def ranking_of(asking: Asking, question: Question, turn: FollowUp | None) -> Ranking:
+    if turn is None:
+        return asking.rank(as_one_query(question.query), question.own_passages)
+    return asking.rank(turn.query, question.passages, turn)
+
+
+def unsure_reply(asking: Asking, question: Question, ranking: Ranking) -> Answer:
+    """The related paragraphs, if the model finds no answer."""
+    query = as_one_query(question.query)
+    return asking.render(question, Result(query, ranking, closest(query, question.passages, ranking)))
 
 
 def is_best_doubtful(passages: Sequence[Passage], ranking: Ranking) -> bool:
     """Whether the best passage has a doubtful formula. It is then quoted, because a model would repeat the
     formula without the mark."""
-    return bool(ranking) and DOUBTFUL in passages[ranking[0].candidate.passage].text
+    return bool(ranking) and DOUBTFUL in passages[ranking[0].paragraph.passage].text
 
 
 def best_last(passages: Sequence[Passage], ranking: Ranking) -> list[Passage]:
     """The passages by rank, without those with a doubtful formula. The first ones are dropped from a prompt
     that is too long."""
-    order = dict.fromkeys([*(each.candidate.passage for each in ranking), *range(len(passages))])
+    order = dict.fromkeys(
+        [*(number for each in ranking for number, _ in each.paragraph.units), *range(len(passages))]
+    )
     return [passages[number] for number in reversed(order) if DOUBTFUL not in passages[number].text]
 
 
@@ -106,23 +116,23 @@ class GenerativePipeline(FreePipeline):
         """The model is also asked for hints."""
         return True
 
-    def _from_course(self, question: Question, stop: Stop) -> Iterator[StreamedPart]:
+    def _from_course(self, asking: Asking, question: Question) -> Iterator[StreamedPart]:
         """Raises Stopped, and what the backend raises."""
-        turn = self._as_turn(question, stop)
-        ranking = self._ranking(question, turn, stop)
+        turn = _as_turn(asking, question)
+        ranking = ranking_of(asking, question, turn)
         asked = question.query
         if turn is None:
             question = Question(question.query, question.own_passages, question.policy)
         else:
             asked = after_turns(question.query, turn.conversation.transcript())
         if DOUBTFUL in asked or is_best_doubtful(question.passages, ranking):
-            yield from Pipeline._from_course(self, question, stop)
+            yield from Pipeline._from_course(self, asking, question)
             return
         texts = [f"{passage.heading}\n{passage.text}" for passage in best_last(question.passages, ranking)]
         try:
-            reply = "".join(self._backend.generate(asked, texts, stop))
+            reply = "".join(self._backend.generate(asked, texts, asking.stop))
             answer = replace(
-                self._verified_answer(question, reply, ranking, turn), continues=turn is not None
+                _verified_answer(asking, question, reply, ranking, turn), continues=turn is not None
             )
         except TimeoutError:
             log.warning(TOO_SLOW)
@@ -131,29 +141,25 @@ class GenerativePipeline(FreePipeline):
         yield Text(answer.text)
         yield answer
 
-    def _verified_answer(
-        self, question: Question, reply: str, ranking: Ranking, turn: FollowUp | None
-    ) -> Answer:
-        found = () if is_abstention(reply) else match_quotes(reply[:MAX_REPLY_CHARS], question.passages)
-        if len(reply) > MAX_REPLY_CHARS and len(found) > 1:
-            found = found[:-1]  # the last sentence is incomplete
-        spans = tuple(each.span for each in found if each.span is not None)
-        if len(spans) < len(found) and question.policy is not Policy.HINT:
-            return mark_unquoted(found, question.passages)
-        if not spans:
-            return self.render(question, select_suggestions(question.query, question.passages, ranking))
-        quoted = (
-            each.probability
-            for each in ranking
-            if any(
-                span.passage == each.candidate.passage
-                and each.candidate.unit.start <= span.start < each.candidate.unit.end
-                for span in spans
-            )
-        )
-        selection = Selection(spans, max(quoted, default=0.0))
-        unread = without_repetition(turn, selection) if turn else selection
-        return self.render(question, unread, turn)
+
+def _verified_answer(
+    asking: Asking, question: Question, reply: str, ranking: Ranking, turn: FollowUp | None
+) -> Answer:
+    passages = question.passages
+    found = () if is_abstention(reply) else match_quotes(reply[:MAX_REPLY_CHARS], passages)
+    if len(reply) > MAX_REPLY_CHARS and len(found) > 1:
+        found = found[:-1]  # the last sentence is incomplete
+    spans = tuple(each.span for each in found if each.span is not None)
+    if len(spans) < len(found) and question.policy is not Policy.HINT:
+        return mark_unquoted(found, passages)
+    if not spans:
+        return unsure_reply(asking, question, ranking)
+    if turn and not (spans := tuple(each for each in spans if not turn.repeats(each))):
+        return render(question, NOTHING, turn.conversation)
+    quoted = [each for each in ranking if any(each.paragraph.has(span) for span in spans)]
+    around = () if turn else tuple(span for each in quoted for span in each.paragraph.spans(passages))
+    confidence = probability(max((each.odds for each in quoted), default=-math.inf))
+    return render(question, Selection(spans, confidence, around=around))
 
 
 @dataclass(frozen=True, slots=True)

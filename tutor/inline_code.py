@@ -2,46 +2,35 @@
 nearly every passage on programming has an `x` or a `print`."""
 
 import re
-from collections.abc import Sequence, Set
+from collections.abc import Set
 
 from documents.language.code_in_prose import constructs, read_code_in_prose
-from documents.language.typed_text import has_code
 from tutor.keywords import terms
-from tutor.ranking import Ranked, Ranking
-from tutor.selection import Selection
-from tutor.types import Passage
+from tutor.search import Found
+from tutor.wording import error_terms
 
-CERTAIN_PROBABILITY_MIN = 0.97
-"""Such an answer stands in any case. It may be an instructor's answer to the same message."""
 SIMILARITY_MIN = 0.4
 """A passage that explains none of the code in a sentence must be this close to it in meaning, and have one
 of its other words."""
 
+_OWN_NAME = re.compile(r"(?<=\bmy )[^\W_]+_\w+", re.IGNORECASE)
+"""A name from the student's program, as in "my read_file"."""
 
-def ranking_for_code(
-    message: str, passages: Sequence[Passage], ranking: Ranking, selection: Selection
-) -> Ranking | None:
-    """Returns the units that may help instead of the selection, or None if the selection stands."""
-    if selection.is_sure and selection.confidence >= CERTAIN_PROBABILITY_MIN:
-        return None
-    code = read_code_in_prose(message)
-    if code is None:
-        return ranking if has_code(message) else None
-    if not code.is_searchable:
-        return ()
-    explaining = {at for at, each in enumerate(passages) if _explains(each.text, code.constructs)}
-    words = set(terms(code.prose))
 
-    def fits(ranked: Ranked) -> bool:
-        candidate = ranked.candidate
-        is_close = ranked.is_clear or candidate.similarity >= SIMILARITY_MIN
-        return candidate.passage in explaining or (
-            is_close and not words.isdisjoint(terms(candidate.window_text))
-        )
-
-    fitting = list(filter(fits, ranking))
-    stands = selection.is_sure and fitting and fitting[0] is ranking[0] and not has_code(message)
-    return None if stands else fitting
+def fits_code(message: str, found: Found) -> bool:
+    """Whether the paragraph may be shown for the message's error or code, if it has any."""
+    text = found.paragraph.with_heading
+    if error := error_terms(message):
+        return not error.isdisjoint(terms(text))
+    code, present = read_code_in_prose(message), set(terms(text))
+    is_close = found.similarity >= SIMILARITY_MIN and not present.isdisjoint(
+        terms(code.prose if code else message)
+    )
+    if code:
+        return code.is_searchable and (is_close or _explains(text, code.constructs))
+    names = _OWN_NAME.findall(message)
+    is_named = any(each in text or present.issuperset(terms(each.replace("_", " "))) for each in names)
+    return not names or is_named or is_close
 
 
 def _explains(text: str, names: Set[str]) -> bool:

@@ -3,7 +3,7 @@
 import math
 import re
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
 from documents.language.scripts import UNSPACED, letter_pairs
 from documents.language.words import stem
@@ -83,6 +83,12 @@ class Bm25:
         """Inverse document frequency: positive, and highest for a term that occurs in no text."""
         frequency = self._document_frequency[term]
         return math.log(1.0 + (len(self._counts) - frequency + 0.5) / (frequency + 0.5))
+
+    def share(self, query: Iterable[str], text: Iterable[str]) -> float:
+        """The share of the query's terms that the text has, weighted by their rarity."""
+        asked = set(query)
+        whole = math.fsum(map(self.idf, asked))
+        return math.fsum(map(self.idf, asked.intersection(text))) / whole if asked else 0.0
 
     def has(self, term: str) -> bool:
         return term in self._document_frequency

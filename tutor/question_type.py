@@ -1,10 +1,11 @@
-"""Classifies a question by its wording: how long an answer it asks for, what kind, and about which names."""
+"""Classifies a question by its wording: what it asks for, and about which names."""
 
 import re
-from dataclasses import dataclass
+from collections.abc import Sequence
 
+from documents.language.words import stem
 from tutor.keywords import terms
-from tutor.types import QuestionType
+from tutor.types import Passage
 
 _WORD = re.compile(r"\w+(?:['’]\w+)?")
 _AUXILIARY = (
@@ -32,17 +33,6 @@ _WHAT_IS_TERM = re.compile(
 )
 _ABBREVIATION = re.compile(r"\b([a-z]{2,}) (?:stands?|short) for\W*$", re.IGNORECASE)
 _WHY = re.compile(r"\bwhy\b|\bhow come\b|\breasons?\b|\bpoint of\b|\bwhat for\b", re.IGNORECASE)
-_WHAT_IF = re.compile(r"\bwhat\b.{0,80}\b(?:if|happens?)\b", re.IGNORECASE)
-_HOW = re.compile(rf"\bhow (?:to\b|{_AUXILIARY})", re.IGNORECASE)
-_ASKS_DEFINITION = re.compile(
-    r"^\W*(?:whats?\b|define\b|explain what\b|how (?:is|are)\b.*\bdefined\b)", re.IGNORECASE
-)
-_DEFINITION = re.compile(
-    r"\b(?:(?:is|are) (?:[\w-]+ ){1,3}(?:if|when)"
-    r"|(?:is|are|was|were) (?:an?|any|one|the|when|what|how|defined|called|known|said)"
-    r"|means?|refers? to|known as|called|denotes?|consists? of|describes?)\b",
-    re.IGNORECASE,
-)
 
 
 _NO_NAME = re.compile(r"I['’]\w+|\d+(?:st|nd|rd|th|s)")
@@ -61,27 +51,8 @@ def proper_names(query: str) -> frozenset[str]:
     )
 
 
-def definition_overlap(query: str, sentence: str) -> float:
-    """The overlap of the terms of `query` with the subject that `sentence` defines, 0 to 1. It is 0 if the
-    query asks for no definition, or the sentence has none."""
-    definition = _DEFINITION.search(sentence)
-    if definition is None or not _ASKS_DEFINITION.search(query):
-        return 0.0
-    asked, subject = frozenset(terms(query)), frozenset(terms(sentence[: definition.end()]))
-    return len(asked & subject) / max(1, len(asked | subject))
-
-
 def _is_name(letters: str) -> bool:
     return any(letter.isupper() or letter.isdigit() for letter in letters)
-
-
-@dataclass(frozen=True, slots=True)
-class ParsedQuestion:
-    """The type of a question and its subject: "explain how X works" is an EXPLANATION of "how X works"."""
-
-    type: QuestionType
-    subjects: tuple[str, ...]
-    """Two for a comparison, otherwise one."""
 
 
 PARSED_CHARS_MAX = 400
@@ -91,51 +62,30 @@ SUBJECT_WORDS_MAX = 6
 
 _YOU = r"(?:please|pls|(?:can|could|would) (?:you|someone)|i (?:want|need)(?: to)?)"
 _START = rf"^(?:(?:hi|hello|hey|ok|so|and|{_YOU})\W+){{0,4}}"
-_SHOW = r"(?:show|give|tell|write|print|provide)(?: me| us| down)?"
-_WHAT_IS = r"what(?:'?s| is| are| would be)"
-_VERB = r"(?:do|does|did|is|are|was|were|has|have|had|can|could|may|should|must|will|would|might|becomes)\b"
-_PATTERNS = tuple(
-    (question_type, re.compile(pattern, re.IGNORECASE))
-    for question_type, patterns in {
-        QuestionType.COMPARISON: (
-            r"\b(?:differences?|distinction|distinguish|comparison) (?:between |of )?(?P<both>.+)",
-            rf"{_START}(?:compare|contrast) (?P<both>.+)",
-            r"^(?P<one>.+?) (?:vs\.?|versus) (?P<other>.+)",
-            r"\bhow (?:do|does|is|are) (?P<one>.+?) (?:differ|different|compared?) (?:from|to|with) "
-            r"(?P<other>.+)",
-            r"\bhow (?:do|are) (?P<both>.+?) (?:differ|compare)",
-            r"^(?:is |are )?(?P<one>.+?) the same(?: thing)? as (?P<other>.+?) (?:or|and)\b.*\bdifferen",
-            r"^(?P<both>.+?)[^\w\s]\s+(?=.*\b(?:differ\w*|apart|which one)\b)(?:what|how|which)\b",
-        ),
-        QuestionType.EXAMPLE: (
-            rf"{_START}(?:{_SHOW} |{_WHAT_IS} |(?:is|are) there |do you have )?"
-            r"(?:(?:an?|some|the|any|one|another|good|simple|common|everyday|real|worked|well-known) ){0,3}"
-            r"examples?\b(?: \w+)? (?:of|for|on|with|where|how) (?P<subject>.+)",
-        ),
-        QuestionType.CODE: (
-            rf"{_START}(?:{_SHOW}|{_WHAT_IS})(?: the| an?)? (?P<subject>(?:[\w'’-]+ ){{0,4}}?"
-            r"(?:pseudo-?code|snippet|syntax|command|formula|equation)(?: (?:for|of|to|that)\b.*|\W*$))",
-            rf"{_START}{_SHOW}(?: the| some)? (?P<subject>code\b.+)",
-            r"\bhow (?:do|can|should) (?:i|you|we|one) (?:call|invoke|import|calculate|compute) "
-            r"(?P<subject>.+)",
-        ),
-        QuestionType.EXPLANATION: (
-            rf"{_START}(?:explain|describe|outline|summari[sz]e|(?:tell|teach) me (?:more )?about"
-            r"|(?:walk|take|talk) me through)(?: to me)? (?P<subject>.+)",
-            r"(?P<subject>\bhow (?:do|does|did) (?!(?:i|you|we)\b)(?:[\w'’-]+ ){1,5}?"
-            r"work(?:\W*$| (?:in|on|if|when|with|and)\b.*))",
-            rf"{_START}(?:{_SHOW} )?(?:an? )?(?:\w+ )?(?:summary|recap|overview) (?:of|on) (?P<subject>.+)",
-            rf"^(?P<subject>.+?)[.,;:?!]\W*(?:{_YOU} )*explain\b",
-            r"^(?P<subject>.+?)\W+(?:in (?:more )?detail|step by step)\W*$",
-        ),
-        QuestionType.LIST: (
-            rf"{_START}(?:list|enumerate|name|(?:give|tell) me all)(?: all| the)* (?P<subject>.+)",
-            r"^what(?:'re| are) (?:all|the|some|its|their) (?P<subject>.+(?<! for)(?<! like)(?<! of))\W*$",
-            rf"^(?P<subject>(?:which|what) (?:(?!{_VERB})[\w-]+ ){{0,2}}?"
-            rf"(?!{_VERB})[\w-]+[^\W\dsui]s (?:of\b|{_VERB}).*)",
-        ),
-    }.items()
-    for pattern in patterns
+_COMPARISONS = tuple(
+    re.compile(pattern, re.IGNORECASE)
+    for pattern in (
+        r"\b(?:differences?|distinction|distinguish|comparison) (?:between |of )?(?P<both>.+)",
+        rf"{_START}(?:compare|contrast) (?P<both>.+)",
+        r"^(?P<one>.+?) (?:vs\.?|versus) (?P<other>.+)",
+        r"\bhow (?:do|does|is|are) (?P<one>.+?) (?:differ|different|compared?) (?:from|to|with) "
+        r"(?P<other>.+)",
+        r"\bhow (?:do|are) (?P<both>.+?) (?:differ|compare)",
+        r"^(?:is |are )?(?P<one>.+?) the same(?: thing)? as (?P<other>.+?) (?:or|and)\b.*\bdifferen",
+        r"^(?P<both>.+?)[^\w\s]\s+(?=.*\b(?:differ\w*|apart|which one)\b)(?:what|how|which)\b",
+    )
+)
+_EXAMPLE = re.compile(
+    rf"{_START}(?:(?:show|give|tell)(?: me| us)? "
+    r"|what(?:'?s| is| are| would be) |(?:is|are) there |do you have )?"
+    r"(?:(?:an?|some|the|any|one|another|good|simple|common|everyday|real|worked|well-known) ){0,3}"
+    r"examples?\b(?: \w+)? (?:of|for|on|with|where|how) (?P<subject>.+)",
+    re.IGNORECASE,
+)
+_EXPLAIN = re.compile(
+    rf"{_START}(?:explain|describe|outline|summari[sz]e|(?:tell|teach) me (?:more )?about"
+    r"|(?:walk|take|talk) me through)(?: to me)? (?P<subject>.+)",
+    re.IGNORECASE,
 )
 _LEADING_PUNCTUATION = re.compile(r"^\W+")
 _SEPARATOR = re.compile(r" (?:and|or|&|with|to|from|vs\.?) ", re.IGNORECASE)
@@ -154,27 +104,53 @@ _CLAUSE = re.compile(
 )
 
 
-def parse_question(query: str) -> ParsedQuestion:
-    """Most questions ask for one sentence about the whole query."""
-    text = _LEADING_PUNCTUATION.sub("", " ".join(query.split())[-PARSED_CHARS_MAX:])
-    for question_type, pattern in _PATTERNS:
-        found = pattern.search(text)
-        if found is not None and (subjects := _subjects(found.groupdict())):
-            return ParsedQuestion(question_type, subjects)
-    return ParsedQuestion(QuestionType.SENTENCE, (query,))
+def compared(question: str) -> tuple[str, ...]:
+    """The two things that the question compares; empty for other questions."""
+    for pattern in _COMPARISONS:
+        if found := pattern.search(_ending(question)):
+            parts = found.groupdict()
+            sides = _SEPARATOR.split(parts["both"], maxsplit=1) if "both" in parts else parts.values()
+            names = tuple(map(_name, sides))
+            if len(names) == 2 and all(names):
+                return names
+    return ()
 
 
-def _subjects(parts: dict[str, str]) -> tuple[str, ...]:
-    """Empty if the subject, or a side of a comparison, is missing."""
-    if "subject" in parts:
-        subject = _TRAILING_WORDS.sub("", parts["subject"], count=1)
-        return (subject,) if subject else ()
-    sides = _SEPARATOR.split(parts["both"], maxsplit=1) if "both" in parts else [*parts.values()]
-    names = [_ARTICLES.sub("", _SUBJECT_END.split(side.strip(), maxsplit=1)[0]).strip() for side in sides]
-    are_names = all(
-        name and len(name.split()) <= SUBJECT_WORDS_MAX and not _CLAUSE.match(name) for name in names
-    )
-    return tuple(names) if len(names) == 2 and are_names else ()
+def subject_to_explain(question: str) -> str:
+    """Returns "how X works" for "explain how X works", and nothing for other questions."""
+    return _subject(_EXPLAIN, question)
+
+
+def example_asked(question: str) -> str:
+    """Returns "X" for "give me an example of X", and nothing for other questions."""
+    return _subject(_EXAMPLE, question)
+
+
+def _subject(pattern: re.Pattern[str], question: str) -> str:
+    found = pattern.search(_ending(question))
+    return _TRAILING_WORDS.sub("", found["subject"], count=1) if found else ""
+
+
+def _ending(question: str) -> str:
+    return _LEADING_PUNCTUATION.sub("", " ".join(question.split())[-PARSED_CHARS_MAX:])
+
+
+def _name(side: str) -> str:
+    """Empty if this side of a comparison is a clause."""
+    name = _ARTICLES.sub("", _SUBJECT_END.split(side.strip(), maxsplit=1)[0]).strip()
+    return name if len(name.split()) <= SUBJECT_WORDS_MAX and not _CLAUSE.match(name) else ""
+
+
+def complete_names(sides: Sequence[str], passages: Sequence[Passage]) -> list[str]:
+    """The names of both sides of a comparison. "Physical and chemical weathering" omits a word of the first,
+    if "physical weathering" is in a passage."""
+    one, other = sides
+    if " " in one or " " not in other:
+        return [one, other]
+    shared = stem(other.lower().split()[-1])
+    full = re.compile(rf"\b{re.escape(one)}\s+{re.escape(shared)}", re.IGNORECASE)
+    is_shortened = any(full.search(passage.text) for passage in passages)
+    return [f"{one} {shared}" if is_shortened else one, other]
 
 
 def is_choice(question: str) -> bool:
@@ -211,14 +187,6 @@ def abbreviation_asked(question: str) -> str:
 
 def asks_reason(question: str) -> bool:
     return _WHY.search(question) is not None
-
-
-def asks_what_if(question: str) -> bool:
-    return _WHAT_IF.search(question) is not None
-
-
-def asks_how_or_why(question: str) -> bool:
-    return asks_reason(question) or _HOW.search(question) is not None
 
 
 def asks_two_things(question: str) -> bool:

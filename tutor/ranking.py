@@ -1,215 +1,95 @@
-"""Orders the candidates in up to four steps, each with a costlier model for fewer of them.
+"""Orders the paragraphs for a question, and finds the best sentence of those that are related to it.
 
-words    all candidates, by their words and the similarity of their meaning
-window   the reranker reads the best windows
-unit     it reads the best units in these
-found    the answer finder reads the best two or three
-
-After each step, one linear model orders the candidates, and another estimates whether they answer. So the
-ranking can end after any step, and does when the answer is clear. A model contributes only a number: an
-answer is always a quote.
-
-The answer finder is the costliest model, so it reads only rules and doubtful answers. Without it, more
-unanswerable questions get a sure answer, and more true premises a correction.
+The search scores all paragraphs by words and meaning. The reranker then reads the best few.
 """
 
-import json
 import math
-from collections.abc import Mapping, Sequence
-from dataclasses import asdict, dataclass, replace
-from pathlib import Path
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
 from threading import Lock
-from typing import Any, NamedTuple
 
 from cachetools import LRUCache
 
 from protos.shared.text_caches import clear_after_erasures
-from tutor.backends.base import Relevance, Reranker
+from tutor.backends.base import Relevance, Reranker, with_earlier_turn
 from tutor.cancellation import Stop
-from tutor.drafting import Evidence, Finder
-from tutor.errors import SetupError
-from tutor.features import FEATURES, Candidate
-from tutor.index import RELATED_MIN
+from tutor.follow_ups import FollowUp
+from tutor.keywords import terms
+from tutor.paragraphs import Paragraph, Placed
+from tutor.search import Found
+from tutor.selection import Span, spans_of
+from tutor.units import Kind, Unit, under_heading
 from tutor.wording import Query
 
-CALIBRATION_FILE = "calibration.json"
-MULTILINGUAL_CALIBRATION_FILE = "multilingual.json"
-STEPS = ("words", "window", "unit", "found")
-CLEAR_MIN = 0.7
-"""The ranking ends as soon as an answer is this likely."""
-HOPE_SHARE_MIN = 0.5
-"""The answer finder is not asked unless the best unit has this share of the probability of a sure answer."""
-FINDER_GAP_MAX = 3.0
-"""The answer finder reads only units whose log odds are this close to the best."""
-UNCONFIRMED_PROBABILITY_MIN = 0.6
-CONFIRMING_SHARE_MIN = 0.25
-CONFIRMING_ODDS_MIN = 2.0
-"""A less likely answer is sure only if its window has this share of the question's terms, or the reranker
-gives the unit these log odds, as it does for an answer in other words."""
-PARAGRAPH_SHARE_MIN, PARAGRAPH_ODDS_MIN = 0.75, 0.0
-"""In lecture notes, the paragraph of a sure answer needs both. Otherwise the unit may have only the words of
-the question. A rival does not count against one that clearly answers: notes often say a fact twice."""
+ROUNDS = (4, 8)
+"""How many paragraphs the reranker has read after each round."""
+CLEAR_ODDS = 1.0
+"""No further round follows a paragraph with these log odds."""
+READ_GAP_MAX = 6.0
+"""A paragraph whose score in the search is further behind the best is not read."""
+ODDS_WEIGHT = 0.8
+"""The weight of the reranker's log odds, which are added to the score of the search."""
+COVERAGE_WEIGHT, SIMILARITY_WEIGHT = 3.0, 4.0
+"""The reranker rejects a paragraph that is on the subject but does not answer. These two make up for that."""
+LENIENCE = 3.0
+"""Added to the support of a rule, which students seldom ask for in the words of the syllabus, and in other
+languages, whose reranker gives lower log odds."""
+RIVAL_SUPPORT_MIN, RIVAL_GAP_MAX = 3.0, 4.0
+"""A further paragraph needs this support, and a score that is at most so far behind the best."""
+RELATED_MAX = 3
+SENTENCES_READ = 4
+"""The reranker reads so many sentences of a related paragraph: those with most of the question's terms."""
+UNSURE_CODE_CHARS_MAX = 600
+WORDS_SCALE, WORDS_NEEDED = 8.0, 0.65
+"""Without a reranker, the log odds are WORDS_SCALE * (coverage - WORDS_NEEDED)."""
 SCORES_KEPT = 2_048
-LEAD = "lead"
-"""A feature of the second model: the candidate's score minus the best one in another window."""
-LEAD_MAX = 4.0
-FOUND_WEIGHT = 0.3
-"""The weight of the answer finder's log odds that a unit answers, relative to those that it contradicts."""
-CONTRADICTS = "contradicts"
-"""Kept with the features, without a weight: the log odds that the unit contradicts the question."""
-
-
-class Effort(NamedTuple):
-    """How many windows and units the reranker reads, and how far behind the best these may be in log odds."""
-
-    windows: int
-    units: int
-    gap: float = math.inf
-    finder_units: int = 3
-    """How many units the answer finder reads after that."""
-
-
-GLANCE, QUICK, FOCUSED, THOROUGH = Effort(2, 3, 2.5), Effort(6, 5), Effort(7, 6, 6.0, 2), Effort(12, 10)
-MARKING = Effort(3, 4, 5.0, 1)
-"""Enough to find the best sentence once the paragraphs are ranked."""
-
-
-class CalibrationUnreadable(SetupError):
-    """A calibration file is missing, is not JSON, or has weights for unknown features."""
 
 
 @dataclass(frozen=True, slots=True)
-class Estimate:
-    """A logistic model of whether a candidate answers."""
+class Highlight:
+    """A sentence, item, row or block of code in passage number `passage`."""
 
-    weights: Mapping[str, float]
-    bias: float
-    sure: float
-    """From this probability on, the best candidate is the answer."""
-    related: float
-    """Below this one, it is not worth showing, unless it is close in meaning."""
-    support: float = 0.3
-    """A unit with less `Ranked.support` is never related."""
+    passage: int
+    unit: Unit
+    relevance: Relevance
+    siblings: tuple[Placed, ...] = ()
+    """All items of its list, if only the list's introduction fits the question."""
 
+    @property
+    def spans(self) -> list[Span]:
+        placed = self.siblings or [(self.passage, self.unit)]
+        return [span for number, unit in placed for span in spans_of(number, [unit])]
 
-@dataclass(frozen=True, slots=True)
-class Step:
-    """The linear models of a step, with weights by the names in FEATURES. The order has its own, because the
-    features that distinguish the sentences of a course are not those that show whether it has an answer."""
-
-    order: Mapping[str, float]
-    subject: Estimate
-    rules: Estimate
-    """The estimate for how the course is run. It is stricter: near misses are common, and a wrong deadline
-    does harm."""
-    contradiction: float | None = None
-    """From these log odds on, the best candidate contradicts a presupposition of the question."""
-
-
-Calibration = Mapping[str, Step]
-"""The models of each step, by the names in STEPS. The last is only for English."""
-
-
-def load_calibration(path: Path) -> Calibration:
-    """Raises CalibrationUnreadable, naming the file."""
-    try:
-        stored = json.loads(path.read_text(encoding="utf-8"))
-        calibration = {name: _step(**stored[name]) for name in STEPS if name in stored or name != STEPS[-1]}
-        known = all(
-            {*each.order, *each.subject.weights, *each.rules.weights} <= {*FEATURES, LEAD}
-            for each in calibration.values()
-        )
-    except (OSError, ValueError, KeyError, TypeError, AttributeError) as error:
-        raise CalibrationUnreadable(f"{path}: {error}") from error
-    if not known:
-        raise CalibrationUnreadable(f"{path} has weights for features that this version does not know")
-    return calibration
-
-
-def _step(subject: Mapping[str, Any], rules: Mapping[str, Any], **others: Any) -> Step:
-    for estimate in (subject, rules):
-        estimate["weights"].pop("background", None)  # a feature of release 0.3.0
-    return Step(subject=Estimate(**subject), rules=Estimate(**rules), **others)
-
-
-def save_calibration(path: Path, calibration: Calibration) -> None:
-    stored = {name: asdict(step) for name, step in calibration.items()}
-    path.write_text(json.dumps(stored, indent=2) + "\n", encoding="utf-8")
+    def shortened(self) -> Highlight:
+        """Cuts a long block of code, which a reply that is not sure has no room for."""
+        unit = self.unit
+        if unit.kind is not Kind.CODE or len(unit.text) <= UNSURE_CODE_CHARS_MAX:
+            return self
+        text = unit.text[:UNSURE_CODE_CHARS_MAX].rpartition("\n")[0].rstrip() or unit.text
+        return replace(self, unit=replace(unit, end=unit.start + len(text), text=text))
 
 
 @dataclass(frozen=True, slots=True)
 class Ranked:
-    """A candidate after the last step that it reached."""
-
-    candidate: Candidate
-    step: Step
-    score: float
-    """Log odds against the other candidates of that step, up to a constant."""
-    lead: float
-
-    @property
-    def estimate(self) -> Estimate:
-        return self.step.rules if self.candidate.is_about_rules else self.step.subject
+    found: Found
+    odds: float = -math.inf
+    """The log odds that the paragraph answers or contradicts the question, if the reranker has read it."""
+    support: float = -math.inf
+    """How related it is. This depends on the paragraph alone, so the best of several bad ones has little."""
+    highlight: Highlight | None = None
+    """Only the best related paragraphs have one, and only these may be shown."""
 
     @property
-    def probability(self) -> float:
-        """The probability that the candidate answers."""
-        estimate = self.estimate
-        return sigmoid(estimate.bias + _dot(estimate.weights, {**self.candidate.features, LEAD: self.lead}))
+    def paragraph(self) -> Paragraph:
+        return self.found.paragraph
 
     @property
-    def is_sure(self) -> bool:
-        paragraph = self.candidate.paragraph
-        if paragraph is None:
-            return self.is_sure_alone
-        is_ahead = paragraph.share >= PARAGRAPH_SHARE_MIN and paragraph.odds >= PARAGRAPH_ODDS_MIN
-        is_beyond_doubt = paragraph.odds >= CONFIRMING_ODDS_MIN and self.probability >= CLEAR_MIN
-        return self.is_sure_alone and (is_ahead or is_beyond_doubt)
-
-    @property
-    def is_sure_alone(self) -> bool:
-        """Whether the unit seems to answer, whatever its paragraph says."""
-        features = self.candidate.features
-        is_confirmed = (
-            features["context"] >= CONFIRMING_SHARE_MIN or features.get("unit", 0.0) >= CONFIRMING_ODDS_MIN
-        )
-        return self.probability >= max(
-            self.estimate.sure, 0.0 if is_confirmed else UNCONFIRMED_PROBABILITY_MIN
-        )
-
-    @property
-    def is_clear(self) -> bool:
-        """Whether it is so likely that reading further would rarely change the answer. A rule never is:
-        another place may have its exception."""
-        is_likely = self.is_sure and self.probability >= CLEAR_MIN
-        return is_likely and not (self.contradicts or self.candidate.is_about_rules)
-
-    @property
-    def support(self) -> float:
-        """The sum of three signs that the unit is worth reading. The probability alone cannot tell a unit on
-        the question's subject from an unrelated one, if neither answers. Words and meaning often can."""
-        return self.probability + self.candidate.features["coverage"] + self.candidate.similarity
+    def score(self) -> float:
+        return self.found.score + ODDS_WEIGHT * self.odds
 
     @property
     def is_related(self) -> bool:
-        features, is_close = self.candidate.features, self.candidate.similarity >= RELATED_MIN
-        # Without a reranker or a shared word, the probability says nothing about the question.
-        may_answer = (
-            "window" in features or features["words"] > 0
-        ) and self.probability >= self.estimate.related
-        return (is_close or may_answer) and self.support >= self.estimate.support
-
-    @property
-    def contradicts(self) -> bool:
-        """Whether it contradicts the question. The answer finder's doubt is no objection: it finds no answer
-        to a question with a false premise."""
-        limit, features = self.step.contradiction, self.candidate.features
-        return (
-            limit is not None
-            and features[CONTRADICTS] >= limit
-            and features["unit"] > 0
-            and not features["unnamed"]
-        )
+        return self.support >= 0
 
 
 Ranking = Sequence[Ranked]
@@ -217,149 +97,96 @@ Ranking = Sequence[Ranked]
 
 
 class Ranker:
-    """A reranker with its calibration. There is one for English, and one for all other languages."""
+    """There is one for English, and one for all other languages. Without a reranker, shared words decide."""
 
-    def __init__(self, reranker: Reranker | None, calibration: Calibration) -> None:
-        self.reranker = _Remembering(reranker) if reranker else None
-        self.calibration = calibration
-
-    def rank(
-        self,
-        query: Query,
-        candidates: Sequence[Candidate],
-        efforts: Sequence[Effort],
-        finder: Finder | None,
-        stop: Stop,
-    ) -> Ranking:
-        """Makes one effort after the other, until the answer is clear. Raises Stopped and Postponed."""
-        steps = self.calibration
-        ranking = by_words = rank(candidates, steps["words"])
-        if (reranker := self.reranker) is None or not ranking:
-            return ranking
-        for effort in efforts:
-            if effort is not GLANCE:
-                stop.give_way()
-            ranking = rank(read_windows(query, by_words, reranker, stop, effort), steps["window"], by_words)
-            ranking = rank(read_units(query, ranking, reranker, stop, effort), steps["unit"], ranking)
-            if ranking[0].is_clear:
-                return ranking
-        best = ranking[0]
-        is_in_doubt = best.contradicts or best.probability >= HOPE_SHARE_MIN * best.estimate.sure
-        if finder is None or "found" not in steps or not is_in_doubt:
-            return ranking
-        return rank(find_answers(query, ranking, finder, stop, efforts[-1]), steps["found"], ranking)
-
-
-class _Remembering:
-    """A reranker that reads no text twice: not in a further effort, nor after a question has given way."""
-
-    def __init__(self, reranker: Reranker) -> None:
-        self.name, self._reranker = reranker.name, reranker
+    def __init__(self, reranker: Reranker | None, *, is_english: bool = True) -> None:
+        self._reranker, self._is_english = reranker, is_english
         self._known = LRUCache[tuple[str, str], Relevance](SCORES_KEPT)
         self._lock = Lock()
         clear_after_erasures(self)
 
-    def rerank(self, query: str, texts: Sequence[str], stop: Stop) -> Sequence[Relevance]:
+    def rank(self, query: Query, found: Sequence[Found], turn: FollowUp | None, stop: Stop) -> Ranking:
+        """`found`: best first. The rest of a message may be a condition of a rule, so it is read too. Raises
+        Stopped and Postponed."""
+        asked = query.text if any(each.is_about_rules for each in found[:1]) else query.without_chat
+        if turn and self._is_english:
+            asked = with_earlier_turn(turn.earlier, turn.text)
+        close = [each for each in found if found[0].score - each.score <= READ_GAP_MAX]
+        read: list[Ranked] = []
+        for count in ROUNDS:
+            batch = close[len(read) : count]
+            if read and batch:
+                stop.give_way()
+            texts = [(each.paragraph.with_heading, each.coverage) for each in batch]
+            read += map(self._ranked, batch, self._read(asked, texts, stop), strict=True)
+            if any(each.odds >= CLEAR_ODDS for each in read):
+                break
+        read.sort(key=lambda each: -each.score)
+        shown = 0
+        for place, each in enumerate(read[:RELATED_MAX]):
+            is_rival = each.support >= RIVAL_SUPPORT_MIN and read[0].score - each.score <= RIVAL_GAP_MAX
+            if is_rival or (each.is_related and not shown):
+                read[place] = replace(each, highlight=self._highlight(query, each.found, turn, stop))
+                shown += read[place].highlight is not None
+        return read + [Ranked(each) for each in found[len(read) :]]
+
+    def _ranked(self, found: Found, relevance: Relevance) -> Ranked:
+        odds = max(relevance.of_paragraph, relevance.contradicts)
+        support = odds + COVERAGE_WEIGHT * found.coverage + SIMILARITY_WEIGHT * found.similarity
+        return Ranked(found, odds, support + LENIENCE * (found.is_about_rules or not self._is_english))
+
+    def _highlight(self, query: Query, found: Found, turn: FollowUp | None, stop: Stop) -> Highlight | None:
+        """None if the student has had all of the paragraph's sentences as highlights."""
+        paragraph = found.paragraph
+        new = [
+            (number, unit)
+            for number, unit in _statements(paragraph)
+            if not (turn and turn.repeats(Span(number, unit.start, unit.end)))
+        ]
+        best = sorted(new, key=lambda each: -found.coverage_of(each[1].in_context))[:SENTENCES_READ]
+        texts = [
+            (under_heading(paragraph.section.heading, unit.in_context), found.coverage_of(unit.in_context))
+            for _, unit in best
+        ]
+        read = zip(best, self._read(query.core, texts, stop), strict=True)
+        for (number, unit), relevance in sorted(read, key=lambda each: -each[1].either)[:1]:
+            items = tuple(each for each in new if each[1].kind is Kind.ITEM and each[1].lead == unit.lead)
+            if unit.kind is Kind.ITEM and unit.lead and len(items) > 1:
+                is_list = found.coverage_of(unit.lead.alone) == found.coverage_of(unit.in_context) > 0
+                return Highlight(number, unit, relevance, items if is_list else ())
+            return Highlight(number, unit, relevance)
+        return None
+
+    def _read(self, query: str, texts: Sequence[tuple[str, float]], stop: Stop) -> list[Relevance]:
+        """Each text comes with its coverage. No text is read twice, even after a question has given way."""
+        if self._reranker is None:
+            return [Relevance(WORDS_SCALE * (coverage - WORDS_NEEDED)) for _, coverage in texts]
         with self._lock:
-            scores = {each: self._known[query, each] for each in texts if (query, each) in self._known}
-        if new := [each for each in texts if each not in scores]:
+            scores = {text: self._known[query, text] for text, _ in texts if (query, text) in self._known}
+        if new := [text for text, _ in texts if text not in scores]:
             scores.update(zip(new, self._reranker.rerank(query, new, stop), strict=True))
             with self._lock:
-                self._known.update({(query, each): scores[each] for each in new})
-        return [scores[each] for each in texts]
+                self._known.update({(query, text): scores[text] for text in new})
+        return [scores[text] for text, _ in texts]
 
     def cache_clear(self) -> None:
         with self._lock:
             self._known.clear()
 
 
-def _contenders(ranking: Ranking, gap: float) -> list[Candidate]:
-    """The candidates of the last step whose log odds are at most `gap` behind the best."""
-    return [
-        each.candidate
-        for each in ranking
-        if each.step is ranking[0].step and ranking[0].score - each.score <= gap
-    ]
+def _statements(paragraph: Paragraph) -> list[Placed]:
+    """The units that can answer. A line of a slide that breaks off, as "A quorum is" does, leads the next."""
+    statements: list[Placed] = []
+    for number, unit in paragraph.units:
+        if unit.kind is Kind.LEAD:
+            continue
+        if statements and statements[-1][0] == number and _breaks_off(before := statements[-1][1]):
+            statements[-1] = number, replace(unit, lead=replace(before, lead=None))
+        else:
+            statements.append((number, unit))
+    return statements
 
 
-def rank(candidates: Sequence[Candidate], step: Step, before: Ranking = ()) -> Ranking:
-    """Orders `candidates`; ties keep their order. The others of the step `before` follow them."""
-    scored = sorted(
-        ((_dot(step.order, each.features) + each.preference, each) for each in candidates),
-        key=lambda each: -each[0],
-    )
-    ranking = []
-    for score, candidate in scored:
-        place = candidate.passage, candidate.window.units[0].start
-        rivals = (value for value, each in scored if (each.passage, each.window.units[0].start) != place)
-        other = next(rivals, -math.inf)
-        lead = max(-LEAD_MAX, min(score - other, LEAD_MAX))
-        ranking.append(Ranked(candidate, step, score, lead))
-    reranked = {(each.passage, id(each.unit)) for each in candidates}
-    return ranking + [
-        each for each in before if (each.candidate.passage, id(each.candidate.unit)) not in reranked
-    ]
-
-
-def read_windows(
-    query: Query, ranking: Ranking, reranker: Reranker, stop: Stop, effort: Effort = THOROUGH
-) -> list[Candidate]:
-    """The candidates in the best windows, with the feature "window". Raises Stopped."""
-    texts = list(dict.fromkeys(each.window_text for each in _contenders(ranking, effort.gap)))[
-        : effort.windows
-    ]
-    relevance = dict(zip(texts, reranker.rerank(query.text, texts, stop), strict=True))
-    return [
-        _with(each.candidate, window=_either(relevance[text]))
-        for each in ranking
-        if (text := each.candidate.window_text) in relevance
-    ]
-
-
-def read_units(
-    query: Query, ranking: Ranking, reranker: Reranker, stop: Stop, effort: Effort = THOROUGH
-) -> list[Candidate]:
-    """The best candidates, with the feature "unit". Raises Stopped."""
-    best = _contenders(ranking[: effort.units], effort.gap)
-    relevance = reranker.rerank(query.text, [each.unit_text for each in best], stop)
-    return [
-        _with(candidate, unit=_either(each), **{CONTRADICTS: each.contradicts})
-        for candidate, each in zip(best, relevance, strict=True)
-    ]
-
-
-def find_answers(
-    query: Query, ranking: Ranking, finder: Finder, stop: Stop, effort: Effort = THOROUGH
-) -> list[Candidate]:
-    """The best candidates, with the feature "found". Raises Stopped."""
-    candidates = []
-    for each in _contenders(ranking[: effort.finder_units], FINDER_GAP_MAX):
-        stop.check()
-        if span := Evidence(each.heading, each.unit.in_context).find_answer(finder, query.core):
-            contradicts = each.features[CONTRADICTS] + span.contradicts - FOUND_WEIGHT * span.score
-            candidates.append(_with(each, found=span.score, **{CONTRADICTS: contradicts}))
-    return candidates
-
-
-def sigmoid(odds: float) -> float:
-    return 1.0 / (1.0 + math.exp(-odds)) if odds >= 0 else math.exp(odds) / (1.0 + math.exp(odds))
-
-
-def log_odds(probability: float) -> float:
-    """Finite, even for 0 and 1."""
-    bounded = min(max(probability, 1e-6), 1.0 - 1e-6)
-    return math.log(bounded / (1.0 - bounded))
-
-
-def _either(relevance: Relevance) -> float:
-    """The log odds that a text answers or contradicts, which exclude each other."""
-    one, other = relevance.answers, relevance.contradicts
-    return max(one, other) + math.log1p(math.exp(-abs(one - other)))
-
-
-def _with(candidate: Candidate, **features: float) -> Candidate:
-    return replace(candidate, features={**candidate.features, **features})
-
-
-def _dot(weights: Mapping[str, float], features: Mapping[str, float]) -> float:
-    return sum(weight * features[name] for name, weight in weights.items())
+def _breaks_off(unit: Unit) -> bool:
+    last = unit.text.split()[-1]
+    return unit.kind is Kind.SENTENCE and last.isalpha() and not terms(last)

@@ -12,10 +12,10 @@ from tutor.index import Index, Vectors
 from tutor.wording import expand_shorthand
 
 SIMILAR_MIN = 0.5
-"""`tutor tune-embedder` prints what this means for held-out questions."""
+"""`python -m training tune-embedder` prints what this means for held-out questions."""
 MULTILINGUAL_SIMILAR_MIN = 0.88
-"""The same for the multilingual model, which compares two questions unless both are English. In the
-translated courses, 0.43 of the translations reach it, and 2 of 9,240 pairs of different questions."""
+"""The same for the multilingual model, which compares two questions unless both are English. In ten
+model-translated courses, 0.43 of the translations reach it, and 2 of 9,240 pairs of different questions."""
 RELATED_MIN = 0.4
 """A lower one found no further duplicates in the development data of `bench.duplicates`."""
 

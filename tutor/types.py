@@ -43,18 +43,6 @@ class Study(Enum):
     HANDING_IN = "handing_in"
 
 
-class QuestionType(Enum):
-    """The extent of the answer that a question asks for."""
-
-    SENTENCE = "sentence"
-    EXPLANATION = "explanation"
-    COMPARISON = "comparison"
-    LIST = "list"
-    EXAMPLE = "example"
-    CODE = "code"
-    """Code or a formula."""
-
-
 @dataclass(frozen=True, slots=True)
 class Passage:
     """A retrieved piece of course material. `score` is that of the search by words; higher is better."""
@@ -192,8 +180,6 @@ class Basis:
     rule: bool
     """Whether the quote says how the course is run."""
     confidence: float
-    lead: float
-    """See `Ranked.lead`."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,16 +1,17 @@
 """Questions as students type them in a chat: shorthand, greetings, background, and several in one message."""
 
 import re
-from collections.abc import Iterable
+from collections import Counter
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
 from documents.language.code_in_prose import constructs, read_code_in_prose
 from documents.language.languages import is_english
 from documents.language.typed_text import SHORTHAND, has_code
 from tutor.keywords import terms
-from tutor.question_type import is_choice, parse_question
+from tutor.question_type import compared, example_asked, is_choice, subject_to_explain
 from tutor.text import sentences
-from tutor.types import QuestionType
+from tutor.types import Passage
 from tutor.units import QUESTION_MARKS
 
 WORDS_MIN = 3
@@ -31,6 +32,8 @@ RULE_TERMS = frozenset(
     )
 )
 """The terms of how a course is run."""
+RULE_TERMS_MIN = 2
+"""A passage with this many of RULE_TERMS is about how the course is run."""
 
 _SHORTHAND_WORD = re.compile(
     rf"(?<![\w'’/.-])(?:{'|'.join(map(re.escape, sorted(SHORTHAND, reverse=True)))})(?![\w'’/-]|\.\w)"
@@ -157,12 +160,18 @@ class Query:
     is_about_task: bool = False
     """It asks about the assignment that the student has opened, so a task can be the answer."""
 
+    @property
+    def without_chat(self) -> str:
+        """The question alone, unless the rest is its code, its error or its subject."""
+        needs_rest = brings_own_problem(self.text) or refers_back(self.core) or len(terms(self.core)) <= 1
+        return self.text if needs_rest else self.core
+
 
 def queries_in(message: str) -> list[Query]:
     """The questions of a message in order, at least one."""
     text = _COURTESY.sub("", message).strip() or message
     text = _EMPHASIS.sub("", text) or text
-    is_one_request = parse_question(text).type is not QuestionType.SENTENCE and len(sentences(text)) == 1
+    is_one_request = _is_request(text) and len(sentences(text)) == 1
     parts = [] if is_one_request else _parts(text)
     if len(parts) < 2:
         return [Query(text, _core(text))]
@@ -210,9 +219,17 @@ def error_terms(text: str) -> set[str]:
     return {term for term in terms(subject) if len(term) > 1}
 
 
+def error_names(text: str) -> set[str]:
+    """The terms of the errors in the text, such as KeyError, and of a name that one of them misses."""
+    names = re.findall(r"\w+(?:Error|Exception)\b", text)
+    if text.startswith(_ERRORS_ABOUT_NAMES):
+        names += _QUOTED_VALUE.findall(text)
+    return {term for term in terms(" ".join(names)) if len(term) > 1}
+
+
 def is_full_question(text: str) -> bool:
     """False for a fragment, such as "what about Raft?"."""
-    return _ASKS.search(text) is not None or parse_question(text).type is not QuestionType.SENTENCE
+    return _ASKS.search(text) is not None or _is_request(text)
 
 
 def refers_to_two(text: str) -> bool:
@@ -222,6 +239,26 @@ def refers_to_two(text: str) -> bool:
 
 def refers_back(text: str) -> bool:
     return back_reference(text) is not None
+
+
+def are_about_rules(passages: Sequence[Passage]) -> list[bool]:
+    """Whether each passage is about the course's rules: by its own words, or because most passages of its
+    material are, as in a syllabus."""
+    own = [
+        len(RULE_TERMS.intersection(terms(f"{each.heading} {each.text}"))) >= RULE_TERMS_MIN
+        for each in passages
+    ]
+    votes: Counter[str] = Counter()
+    for passage, is_about_rules in zip(passages, own, strict=True):
+        votes[passage.material_id] += 1 if is_about_rules else -1
+    return [
+        is_about_rules or votes[each.material_id] >= 0
+        for each, is_about_rules in zip(passages, own, strict=True)
+    ]
+
+
+def _is_request(text: str) -> bool:
+    return bool(compared(text) or subject_to_explain(text) or example_asked(text))
 
 
 def _core(text: str) -> str:

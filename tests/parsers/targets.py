@@ -87,7 +87,7 @@ from tests.documents.signed_files import (
 from tests.lms_cluster import drawn_pdf
 from tests.lms_cluster.course_files import repacked, zipped
 from tests.parsers import samples
-from tutor.question_type import parse_question
+from tutor.question_type import compared, example_asked, subject_to_explain
 
 REFUSALS = (BadValue, BadLine, BrokenTests, CannotCheck, ExtractionError)
 """The errors that a user gets explained."""
@@ -309,7 +309,7 @@ PARSERS = (
     _typed("traceback", last_line_of_traceback, 'File "a.py", line 1\nKeyError: 1'),
     Parser(
         "tutor-question",
-        parse_question,
+        lambda text: (compared(text), example_asked(text), subject_to_explain(text)),
         ["Explain, how do logs and terms differ?", "Raft vs Paxos. What are the steps? Give an example"],
         str,
         QUESTION_CHARACTERS_MAX,

@@ -13,6 +13,7 @@ from protos.tutor_pb2 import (
 from tests.solo.real_tutor import pipeline_of_words
 from tests.solo.tutor import WholeTutor
 from tutor.cancellation import Stop
+from tutor.drafting import Span
 from tutor.service import codec
 from tutor.short_answer import ShortAnswers
 from tutor.types import Basis
@@ -21,9 +22,9 @@ SOURDOUGH = "What is sourdough?"
 CRUST = "What is the crust?"
 
 
-class _FindingNothing:
-    def find(self, question: str, text: str, start: int = 0) -> None:
-        return None
+class _FindingAll:
+    def find(self, question: str, text: str, start: int = 0) -> Span:
+        return Span(start, len(text), 10.0)
 
 
 class HeldWriter(ShortAnswers):
@@ -31,7 +32,7 @@ class HeldWriter(ShortAnswers):
 
     def __init__(self) -> None:
         self.name = "held"
-        self.finder = _FindingNothing()
+        self.finder = _FindingAll()
         self.release = threading.Event()
         self.begun: list[str] = []
         self.pipeline = pipeline_of_words()
@@ -47,7 +48,8 @@ class HeldWriter(ShortAnswers):
 
     def _respond(self, request: GetLLMAnswerRequest) -> GetLLMAnswerResponse:
         question = codec.question(request)
-        answer = self.pipeline.reply(question, self.pipeline.results(question, Stop()))
+        asking = self.pipeline.asking(Stop())
+        answer = asking.reply(question, asking.results(question))
         return codec.response(request.query_id, answer, question, self.pipeline.model)
 
     async def _write_all(self, bases: Sequence[ShortAnswerBasis]) -> WriteShortAnswersResponse:

@@ -2,10 +2,8 @@
 
 from protos.tutor_pb2 import GetLLMAnswerRequest, GetLLMAnswerResponse
 from tests.solo.tutor import WholeTutor
-from tutor.__main__ import WEIGHTS
 from tutor.cancellation import Stop
 from tutor.pipeline import Pipeline
-from tutor.ranking import CALIBRATION_FILE, load_calibration
 from tutor.service import codec
 
 PAGE = """# Bread
@@ -46,7 +44,7 @@ percent. The next day she takes 400 g of water for the same amount of flour, whi
 
 
 def pipeline_of_words() -> Pipeline:
-    return Pipeline(None, load_calibration(WEIGHTS / CALIBRATION_FILE))
+    return Pipeline(None)
 
 
 def _respond(request: GetLLMAnswerRequest) -> GetLLMAnswerResponse:

@@ -21,11 +21,9 @@ from tutor.backends import embedder
 from tutor.backends.answer_finder import ADAPTER, answer_finder, convert
 from tutor.backends.base import Relevance
 from tutor.cancellation import Stop
-from tutor.features import FEATURES
 from tutor.index import Vectors
 from tutor.keywords import terms
 from tutor.pipeline import Pipeline
-from tutor.ranking import STEPS, Calibration, Estimate, Step
 from tutor.service.loading import HubLoader, embedding_model
 from tutor.service.server import Running, listen
 from tutor.types import Answer, Passage
@@ -57,25 +55,6 @@ COURSE = (ELECTION, CLOCKS)
 
 
 SURE = 0.5
-RELATED = 0.15
-"""A little more than the probability of a candidate whose features are 0."""
-
-
-def weighted(
-    sure: float = SURE, related: float = RELATED, contradiction: float | None = None, **weights: float
-) -> Calibration:
-    """All models of each step have the given weights for the features of that step, and a bias of -2."""
-    assert weights.keys() <= FEATURES.keys()
-    steps = {}
-    for number, step in enumerate(STEPS):
-        later = STEPS[number + 1 :]
-        known = {name: weight for name, weight in weights.items() if name not in later}
-        estimate = Estimate(known, -2.0, sure, related)
-        steps[step] = Step(known, estimate, estimate, None if "unit" in later else contradiction)
-    return steps
-
-
-LEXICAL = weighted(coverage=4.0, words=1.0)
 
 
 class WordBackend:
@@ -89,14 +68,14 @@ class WordBackend:
 
     @property
     def asked(self) -> int:
-        """A question takes two calls: one for windows and one for units."""
+        """A question takes two calls: one for paragraphs and one for sentences."""
         return len(self.queries)
 
     def rerank(self, query: str, texts: Sequence[str], stop: Stop) -> Sequence[Relevance]:
         stop.check()
         self.queries.append(query)
-        wanted = set(query.lower().split())
-        return [Relevance(float(len(wanted & set(text.lower().split())))) for text in texts]
+        wanted = set(terms(query))
+        return [Relevance(10 * len(wanted & set(terms(text))) / (len(wanted) or 1) - 6) for text in texts]
 
     def generate(self, query: str, passages: Sequence[str], stop: Stop) -> Iterator[str]:
         for piece in ("Perhaps ", "a leader."):
@@ -272,7 +251,7 @@ def cross_encoder(untrained: Path, tmp_path_factory: pytest.TempPathFactory) -> 
     """The random cross-encoder, packed for the tutor."""
     from transformers import BertForSequenceClassification  # noqa: PLC0415
 
-    from tutor.training.reranker import pack  # noqa: PLC0415
+    from training.reranker import pack  # noqa: PLC0415
 
     folder = tmp_path_factory.mktemp("cross-encoder")
     pack(BertForSequenceClassification.from_pretrained(untrained), untrained, folder)
@@ -293,4 +272,4 @@ def held() -> Iterator[HeldBackend]:
 
 @pytest.fixture
 def pipeline(words: WordBackend) -> Pipeline:
-    return Pipeline(words, LEXICAL)
+    return Pipeline(words)

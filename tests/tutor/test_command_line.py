@@ -3,7 +3,6 @@
 import os
 import re
 import shlex
-import shutil
 import signal
 import socket
 import subprocess
@@ -16,19 +15,17 @@ import grpc
 import pytest
 
 from protos.tutor_pb2_grpc import TutorServiceStub
-from tests.tutor.conftest import LEXICAL, request
-from tutor import ranking
-from tutor.__main__ import main
+from tests.tutor.conftest import request
+from training.__main__ import main as train
+from tutor.__main__ import WEIGHTS, main
 
 SECRET = "What is a Lamport clock?"
 
 
 @pytest.fixture
-def tutor(cross_encoder: Path, tmp_path: Path) -> Iterator[subprocess.Popen[str]]:
-    model = shutil.copytree(cross_encoder, tmp_path / "model")
-    ranking.save_calibration(model / ranking.CALIBRATION_FILE, LEXICAL)
+def tutor(tmp_path: Path) -> Iterator[subprocess.Popen[str]]:
     process = subprocess.Popen(
-        [sys.executable, "-m", "tutor", "serve", "--port", "0", "--model", str(model)],
+        [sys.executable, "-m", "tutor", "serve", "--port", "0", "--model", str(WEIGHTS / "reader")],
         stdout=subprocess.PIPE,
         stderr=(tmp_path / "log").open("w"),
         text=True,
@@ -57,7 +54,6 @@ def test_reports_ready_answers_and_ends_on_sigterm(tutor: subprocess.Popen[str],
 
 
 def test_an_invalid_model_is_one_line_of_output(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    ranking.save_calibration(tmp_path / ranking.CALIBRATION_FILE, LEXICAL)
     assert main(["serve", "--port", "0", "--model", str(tmp_path)]) == 1
     assert "cannot load a model" in capsys.readouterr().err
 
@@ -73,7 +69,7 @@ def test_gpt2_is_still_downloaded_with_another_reranker(
 
 
 def test_training_names_missing_data(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    assert main(["train", "--data", str(tmp_path / "none"), "--out", str(tmp_path / "out")]) == 1
+    assert train(["train", "--data", str(tmp_path / "none"), "--out", str(tmp_path / "out")]) == 1
     assert "no training data" in capsys.readouterr().err
 
 
@@ -82,7 +78,7 @@ def test_names_a_missing_package(command: str, tmp_path: Path) -> None:
     program = (
         "import sys\n"
         "sys.modules['torch'] = None\n"
-        "from tutor.__main__ import main\n"
+        "from training.__main__ import main\n"
         "sys.exit(main(sys.argv[1:]))"
     )
     arguments = [sys.executable, "-c", program, command, "--out", str(tmp_path)]

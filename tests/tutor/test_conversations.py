@@ -21,7 +21,6 @@ from tutor.evaluation.run import load_tutor
 from tutor.follow_ups import FollowUp
 from tutor.generative import FreePipeline, GenerativePipeline
 from tutor.index import Index, Vectors
-from tutor.ranking import CALIBRATION_FILE, load_calibration
 from tutor.types import Mode, Passage, Place, Policy, Question, Step, Study, Turn
 from tutor.wording import expand_shorthand, queries_in, refers_back
 
@@ -125,7 +124,7 @@ class Parrot:
 @pytest.mark.parametrize(("message", "continues"), [("why?", True), ("new question: what is rye", False)])
 def test_a_chat_model_gets_the_turns_that_a_message_continues(message: str, continues: bool) -> None:
     model = Parrot()
-    pipeline = GenerativePipeline(model, load_calibration(WEIGHTS / CALIBRATION_FILE))
+    pipeline = GenerativePipeline(model)
     answer = pipeline.answer(replace(AFTER_DEFINITION, query=message), Stop())
     assert answer.continues == continues
     assert (f"Student: what is sourdough\nYou: {DEFINITION}" in model.asked) == continues
@@ -135,7 +134,7 @@ def test_a_chat_model_gets_the_turns_that_a_message_continues(message: str, cont
 @pytest.mark.parametrize("kind", [FreePipeline, GenerativePipeline])
 def test_no_model_writes_from_a_doubtful_formula(kind: type[FreePipeline]) -> None:
     model, text = Parrot(), f"The number of possible committees is {DOUBTFUL}(n k)."
-    pipeline = kind(model, load_calibration(WEIGHTS / CALIBRATION_FILE))
+    pipeline = kind(model)
     passages = (*PASSAGES, replace(PASSAGES[0], material_id="M2", heading="Committees", text=text))
     answer = pipeline.answer(Question("What is the number of possible committees?", passages), Stop())
     assert (answer.quotes[0].text, model.asked) == (text, "")
@@ -306,7 +305,7 @@ COMPARED = (
     [
         ("how is the latter stored", "husk"),
         ("how is the first one stored", "bin"),
-        ("which keeps heat cheaper outside", ""),
+        ("which is stored cool outside", "bin"),
     ],
 )
 def test_a_follow_up_stays_with_the_two_things_that_were_compared(message: str, marked: str) -> None:

@@ -1,9 +1,8 @@
-"""The prompt of GPT-2, and the completion and measures of its drafts."""
+"""The prompt of GPT-2, and the completion of its drafts."""
 
 import pytest
 
-from tutor.draft_check import MEASURES, Quoted
-from tutor.drafting import Evidence, Span, Token, completed, first_sentence, permitted_words
+from tutor.drafting import Evidence, Span, completed, first_sentence, permitted_words
 
 
 def span_of(text: str, answer: str, yes: float = 0.0) -> Span:
@@ -74,35 +73,3 @@ def test_only_a_definition_is_completed_with_its_qualifier() -> None:
     assert completed(draft, text, span) == draft
     whole = "A promise of money, but no court enforces it."
     assert completed(draft, text, span, with_qualifier=True) == whole
-
-
-@pytest.mark.parametrize(
-    ("draft", "changed"),
-    [
-        ("No, readers do not block writers.", {}),
-        ("Yes, readers do not block writers.", {"expected": -2.0, "expected_clipped": -2.0}),
-        ("Readers do not block writers.", {"verdict": 0, "expected": 0.0, "expected_clipped": 0.0}),
-        ("No, readers do block writers.", {"joins": 1, "negation_differs": 1.0}),
-        ("No, writers do not block readers.", {"joins": 1, "reordered": 2}),
-        ("No, readers do not.", {"complete": 0.0, "covered": 0.0}),
-    ],
-)
-def test_the_measures_show_how_a_draft_departs_from_the_quote(draft: str, changed: dict[str, float]) -> None:
-    text = "With versions, readers do not block writers."
-    quoted = Quoted("Must readers wait?", text, span_of(text, "readers do not block writers", -2.0), 0.9, 9.0)
-    faithful, measured = (
-        quoted.measure(each, -0.1).measures for each in ("No, readers do not block writers.", draft)
-    )
-    assert measured.keys() == MEASURES.keys()
-    assert {name: value for name, value in measured.items() if value != faithful[name]} == changed
-
-
-def test_words_count_by_how_likely_they_are_part_of_the_answer() -> None:
-    text = "Lime, ash or marl."
-    span = Span(0, 4, 8.0, tokens=(Token(0, 4, 0.9), Token(6, 9, 0.6), Token(13, 17, 0.0)))
-    quoted = Quoted("What helps?", text, span, 0.9, 9.0)
-    found = [quoted.measure(draft, -0.1).measures for draft in ("Lime.", "Ash or marl.")]
-    assert [[each[name] for name in ("complete", "covered", "precision")] for each in found] == [
-        pytest.approx([1.0, 0.6, 0.9]),
-        pytest.approx([0.0, 0.4, 0.3]),
-    ]

@@ -86,9 +86,9 @@ def test_neither_an_exercise_nor_another_subject_stands_in(wanted: str) -> None:
     assert made.text.startswith(f"I found no {wanted} ")
 
 
-def test_the_next_example_is_unsure_if_its_heading_names_something_else() -> None:
+def test_the_next_example_is_not_shown_if_its_heading_names_something_else() -> None:
     (made,) = replies({"Stacks": DEFINITION, "Example: queues": WORKED}, "example")
-    assert (made.mode, made.quotes[0].text) == (Mode.ABSTAINED, WORKED)
+    assert not made.quotes
 
 
 @pytest.mark.parametrize(

@@ -9,12 +9,15 @@ from pathlib import Path
 import pytest
 
 from documents.language.scripts import word_count
-from tests.tutor.conftest import LEXICAL, weighted
 from tutor.answer import render
+from tutor.backends.base import Relevance
 from tutor.cancellation import Stop
 from tutor.conversation import Conversation
 from tutor.evaluation.course import open_course
+from tutor.excerpts import WORD_CHARS_MAX, WORDS_MAX, excerpt
+from tutor.paragraphs import paragraphs_in
 from tutor.pipeline import Pipeline
+from tutor.ranking import Highlight
 from tutor.selection import Selection, Span
 from tutor.types import Passage, Place, Question, Quote, Turn
 from tutor.units import BLOCK_CHARS_MAX
@@ -37,9 +40,7 @@ def shown(quote: Quote) -> str:
     return text
 
 
-def quoted(
-    *texts: str, is_sure: bool = True, heading: str = "", read: Sequence[Place] = (), asked: str = ASKED
-) -> list[str]:
+def quoted(*texts: str, heading: str = "", read: Sequence[Place] = (), asked: str = ASKED) -> list[str]:
     """Each text is the next passage of one material. An earlier reply has quoted the places in `read`."""
     passages, spans, offset = [], [], 0
     for number, text in enumerate(texts):
@@ -48,14 +49,19 @@ def quoted(
         passages.append(Passage("M1", "", "", heading, re.sub("[«»]", "", text), 1.0, offset))
         offset += len(passages[-1].text) + 2
     conversation = Conversation((Turn(ASKED, tuple(read), True),), passages) if read else None
-    selection = Selection(tuple(spans), 0.5, is_sure)
-    answer = render(Question(asked, tuple(passages)), as_one_query(asked), selection, conversation)
+    paragraphs, around = paragraphs_in(passages, as_one_query(asked)), []
+    for span in spans:
+        for paragraph in paragraphs:
+            for number, unit in paragraph.units:
+                if (number, unit.start) == (span.passage, span.start):
+                    highlight = Highlight(number, unit, Relevance(0.0))
+                    around += excerpt(passages, paragraphs, paragraph, highlight, conversation)
+    answer = render(Question(asked, tuple(passages)), Selection(tuple(spans), 0.5, around=tuple(around)))
     return [shown(each) for each in answer.quotes]
 
 
-@pytest.mark.parametrize("is_sure", [True, False])
 @pytest.mark.parametrize(
-    "excerpt",
+    "text",
     [
         f"{prose(20)} «The lab opens at nine.» {prose(20)}",
         f"«The lab opens at nine.» {prose(20)} «The lab closes at five.»",
@@ -67,10 +73,9 @@ def quoted(
     ],
     ids=["paragraph", "two marks", "list", "loose list", "table", "code", "Chinese"],
 )
-def test_a_paragraph_list_or_table_is_quoted_without_the_rest_of_a_long_section(
-    excerpt: str, is_sure: bool
-) -> None:
-    assert quoted(f"{prose(40)}\n\n{excerpt}\n\n{prose(40)}", is_sure=is_sure) == [excerpt]
+def test_a_paragraph_list_or_table_is_quoted_without_the_rest_of_a_long_section(text: str) -> None:
+    (quote,) = quoted(f"{prose(40)}\n\n{text}\n\n{prose(40)}\n\n{prose(40)}")
+    assert quote in (text, f"{text}\n\n{prose(40)}"), "a short paragraph is joined with the next"
 
 
 def test_a_short_section_is_quoted_as_a_whole() -> None:
@@ -79,59 +84,49 @@ def test_a_short_section_is_quoted_as_a_whole() -> None:
 
 
 def test_a_single_line_is_quoted_with_the_paragraphs_beside_it() -> None:
-    excerpt = f"{TEN_WORDS}\n\n«Room: 12»\n\n{TEN_WORDS}"
-    assert quoted(f"{prose(40)}\n\n{excerpt}\n\n{prose(40)}") == [excerpt]
+    text = f"{TEN_WORDS}\n\n«Room: 12»\n\n{prose(20)}"
+    assert quoted(f"{prose(40)}\n\n{text}\n\n{prose(40)}") == [text]
 
 
 def test_a_quote_that_is_only_the_best_sentence_has_no_marks() -> None:
     assert quoted(f"«{TEN_WORDS}»") == [TEN_WORDS]
 
 
-@pytest.mark.parametrize(("is_sure", "limit"), [(True, 120), (False, 150)])
-def test_a_paragraph_beyond_the_limit_is_cut_around_the_mark(is_sure: bool, limit: int) -> None:
-    paragraph = f"{prose(50)} «{TEN_WORDS}» {prose(limit - 60)}"
-    assert quoted(paragraph, is_sure=is_sure) == [paragraph]
-    assert quoted(f"Cold {paragraph}", is_sure=is_sure) == [f"{prose(30)} «{TEN_WORDS}» {prose(30)}"]
-
-
-def test_three_passages_share_the_limit_and_each_mark_gets_its_neighbours() -> None:
-    quotes = quoted(*[f"{prose(70)} «{TEN_WORDS}» {prose(70)}"] * 3, is_sure=False)
-    assert quotes == [f"{prose(20)} «{TEN_WORDS}» {prose(20)}"] * 3
-
-
 def test_the_limit_also_holds_without_spaces() -> None:
     other = "山上的早晨可能会下雨" * 6 + "。"
     (quote,) = quoted(f"{other * 5}«实验室九点开门。»{other * 5}")
-    assert 90 < word_count(quote) <= 120
+    assert 90 < word_count(quote) <= WORDS_MAX
 
 
-def test_a_huge_word_is_not_added() -> None:
-    assert quoted(f"«{TEN_WORDS}»\n\n{'A' * 5_000}") == [TEN_WORDS]
+def test_a_huge_word_counts_by_its_characters() -> None:
+    (quote,) = quoted(f"«{TEN_WORDS}»\n\n{'A' * 50_000}")
+    assert len(quote) <= WORDS_MAX * WORD_CHARS_MAX
 
 
 def test_a_row_of_a_long_table_is_quoted_with_the_header_and_the_rows_beside_it() -> None:
     rows = [f"Lab {number} | open" for number in range(60)]
-    rows[30] = f"«{rows[30]}»"
-    assert quoted("\n".join(["«Lab | State»", *rows])) == ["Lab | State", "\n".join(rows[27:34])]
+    rows[35] = f"«{rows[35]}»"
+    header, beside = quoted("\n".join(["«Lab | State»", *rows]))
+    assert (header, beside) == ("Lab | State", "\n".join(rows[30:45]))
 
 
 @pytest.mark.parametrize("opening", ["Bring these things:", "请带上这些东西：", "What should you bring?"])
-def test_a_quote_is_not_widened_to_an_introduction_without_what_follows(opening: str) -> None:
-    assert quoted(f"«{prose(60)}» {opening}\n\nA {'very ' * 80}long coat.") == [prose(60)]
+def test_a_quote_does_not_end_with_an_introduction(opening: str) -> None:
+    (quote,) = quoted(f"«{TEN_WORDS}» {prose(120)} {opening}\n\nA {'very ' * 80}long coat.")
+    assert quote.endswith(TEN_WORDS)
 
 
-@pytest.mark.parametrize("is_sure", [True, False])
 @pytest.mark.parametrize("opening", ["Late work", "The rules are these:", "规则如下："])
-def test_a_marked_heading_or_introduction_comes_with_what_follows(opening: str, is_sure: bool) -> None:
-    (quote,) = quoted(f"«{opening}»\n\n{prose(200)}", heading="Late work", is_sure=is_sure)
+def test_a_marked_heading_or_introduction_comes_with_what_follows(opening: str) -> None:
+    (quote,) = quoted(f"«{opening}»\n\n{prose(200)}", heading="Late work")
     assert quote.startswith(f"«{opening}»\n\n{TEN_WORDS}")
     items = "- one day is free\n- two days cost a point"
-    assert quoted(f"«{opening}»", items, heading="Late work", is_sure=is_sure) == [opening, items]
+    assert quoted(f"«{opening}»", items, heading="Late work") == [opening, items]
 
 
 def test_an_faq_entry_does_not_end_with_an_introduction() -> None:
     first = f"«You can join.» {TEN_WORDS}"
-    assert quoted(f"{first} Do these things:", prose(200), heading="Can I join?") == [first]
+    assert quoted(f"{first} Do these things:", heading="Can I join?") == [first]
     entry = [f"{first} Do these things:", "- read the notes"]
     assert quoted(*entry, heading="Can I join?") == entry
 
@@ -142,7 +137,7 @@ def test_the_node_sends_what_follows_an_introduction_in_the_next_passage(tmp_pat
     with open_course(tmp_path) as course:
         assert course.passages[0].text.endswith(opening)
         question = course.ask("Which equipment does the excursion need?")
-    tutor = Pipeline(None, LEXICAL)
+    tutor = Pipeline(None)
     assert [each.text for each in tutor.answer(question, Stop()).quotes] == [opening, items]
     assert opening not in tutor.answer(replace(question, passages=question.passages[:1]), Stop()).text
 
@@ -165,8 +160,8 @@ def test_exercises_and_invisible_text_are_not_added(barred: str, heading: str) -
 def test_each_question_of_a_message_keeps_out_its_own_exercise() -> None:
     reason = "Tuples are immutable so that they can be hashed."
     texts = TEN_WORDS, f"{reason}\n\nExplain why tuples are immutable."
-    passages = tuple(Passage("M1", "", "", "", text, 1.0) for text in texts)
-    answer = Pipeline(None, LEXICAL).answer(Question(f"When does rain fall? {ASKED}", passages), Stop())
+    passages = tuple(Passage(f"M{at}", "", "", "", text, 1.0) for at, text in enumerate(texts))
+    answer = Pipeline(None).answer(Question(f"When does rain fall? {ASKED}", passages), Stop())
     assert [each.text for each in answer.quotes] == [TEN_WORDS, reason]
 
 
@@ -178,7 +173,7 @@ def test_what_the_student_has_read_is_not_added() -> None:
 def test_a_long_opened_text_without_spaces_is_not_taken_for_a_short_one() -> None:
     rule = "报告必须用 LaTeX 排版。"
     opened = Passage("A1", "", "", "", "山上的早晨可能会下雨。" * 60 + rule, 1.0)
-    tutor = Pipeline(None, weighted(1.0, coverage=4.0))
+    tutor = Pipeline(None)
     assert rule in tutor.answer(Question("Does it need LaTeX?", (), opened=(opened,)), Stop()).text
 
 
@@ -198,7 +193,7 @@ def test_widening_takes_linear_time(piece: str) -> None:
             quotes = quoted(f"{piece * size}«{piece}»{piece * size}")
         finally:
             sys.setprofile(earlier)
-        assert word_count(" ".join(quotes)) <= 120
+        assert word_count(" ".join(quotes)) <= WORDS_MAX
         return count
 
     uncached = BLOCK_CHARS_MAX // len(piece) // 2 + 1
@@ -210,32 +205,23 @@ def test_a_passage_that_is_only_its_heading_is_quoted_with_the_next_or_not_at_al
     following = Passage("M1", "", "", "Rules", "Each day costs a point.", 0.0, len(heading.text) + 2)
 
     def quotes(*passages: Passage) -> list[str]:
-        answer = Pipeline(None, LEXICAL).answer(Question("late work", passages), Stop())
+        answer = Pipeline(None).answer(Question("late work", passages), Stop())
         return [each.text for each in answer.quotes]
 
     assert quotes(heading) == []
     assert quotes(heading, following) == [heading.text, following.text]
 
 
-def test_a_short_list_is_completed_before_other_marks_get_their_neighbours() -> None:
-    listed = "\n".join([f"«- {TEN_WORDS}»", *[f"- {TEN_WORDS}"] * 4])
-    assert listed in quoted(
-        f"«The lab opens.» {prose(70)}", f"«The lab closes.» {prose(40)}", listed, is_sure=False
-    )
-
-
 @pytest.mark.parametrize("asked", ["Why is the lab closed?", "How does the lab close?"])
 def test_a_how_or_why_goes_on_with_the_argument_in_the_next_passage(asked: str) -> None:
     claim, reason = f"{prose(20)} «The lab is closed.»", "The reason is a leak in the roof."
     assert quoted(claim, f"{reason}\n\n{prose(150)}", asked=asked) == [claim, reason]
-    assert quoted(claim, reason) == [claim]
 
 
-@pytest.mark.parametrize("is_sure", [True, False])
-def test_a_sentence_around_a_formula_is_quoted_whole_across_passages(is_sure: bool) -> None:
+def test_a_sentence_around_a_formula_is_quoted_whole_across_passages() -> None:
     parts = ["The mean speed is", "v = s / t", "where t is the time."]
     for at, marked in enumerate(parts):
-        assert quoted(*parts[:at], f"«{marked}»", *parts[at + 1 :], TEN_WORDS, is_sure=is_sure) == parts
+        assert quoted(*parts[:at], f"«{marked}»", *parts[at + 1 :]) == parts
 
 
 def test_numbered_steps_are_quoted_from_the_first_to_the_last() -> None:
@@ -250,8 +236,7 @@ def test_a_worked_example_is_quoted_whole() -> None:
 
 
 def test_a_line_that_serves_as_a_heading_comes_with_what_follows() -> None:
-    assert quoted("«Weather in spring»", prose(200)) == ["Weather in spring", TEN_WORDS]
-    assert quoted("Weather in spring", f"«{TEN_WORDS}»") == [TEN_WORDS]
+    assert quoted("«Weather in spring»", prose(100)) == ["Weather in spring", prose(100)]
 
 
 def test_an_argument_does_not_end_with_an_introduction() -> None:

@@ -11,7 +11,7 @@ from documents.model import DOUBTFUL
 from protos import tutor_pb2
 from tests.tutor.backends.asking import LAMPORT, QUERY, answered
 from tests.tutor.chat_server import ChatServer
-from tests.tutor.conftest import CLOCKS, request, serving, weighted
+from tests.tutor.conftest import CLOCKS, request, serving
 from tutor.backends.openai import OpenAIBackend
 from tutor.cancellation import Stop
 from tutor.explaining import TASK, UNREADABLE, ExplainingPipeline, explain_quotes, read_explanation
@@ -33,7 +33,7 @@ WITH_CODE = "Try:\n```sh\n> out.txt\n    ls\n```\n>>> 1 + 1\n>= compares."
 async def servers() -> AsyncIterator[Servers]:
     async with ChatServer() as model:
         model.reply = "It counts."
-        pipeline = ExplainingPipeline(OpenAIBackend(model.url, "large"), weighted(coverage=4.0, words=1.0))
+        pipeline = ExplainingPipeline(OpenAIBackend(model.url, "large"))
         async with serving(pipeline) as (tutor, _):
             yield tutor, model
 
@@ -85,7 +85,7 @@ def test_a_quotation_within_the_text_is_marked_unless_the_passages_have_it(marks
 async def test_a_deadline_cannot_separate_an_explanation_from_its_privacy() -> None:
     async with ChatServer() as model:
         model.reply = "It counts."
-        pipeline = ExplainingPipeline(OpenAIBackend(model.url, "large"), weighted(words=1.0))
+        pipeline = ExplainingPipeline(OpenAIBackend(model.url, "large"))
         parts = await asyncio.to_thread(lambda: list(pipeline.stream(codec.question(explainable()), Stop())))
     assert model.reply in str(parts[-1])
     assert not any(isinstance(part, Text) for part in parts)

@@ -7,14 +7,12 @@ import numpy as np
 import pytest
 
 from protos.tutor_pb2 import ForgetRequest
-from tests.tutor.conftest import WordBackend, WordEmbedder, request, serving, weighted
+from tests.tutor.conftest import WordBackend, WordEmbedder, request, serving
 from tests.tutor.samples import LIKELY, Scripted
 from tests.tutor.service.inspecting import caches_with
-from tutor.__main__ import WRITER
 from tutor.answer import NOT_COVERED
 from tutor.backends.base import Relevance
 from tutor.cancellation import Stop
-from tutor.draft_check import CHECK_FILE, load_check
 from tutor.index import MULTILINGUAL_ZERO, UNINDEXED_WINDOWS_MAX, Index, Match, Vectors
 from tutor.pipeline import Pipeline
 from tutor.ranking import Ranker
@@ -59,10 +57,9 @@ def index() -> Index:
 
 @pytest.fixture
 def tutor(pipeline: Pipeline, index: Index) -> Pipeline:
-    steps = {name: step for name, step in weighted(unit=1.0).items() if name != "found"}
-    pipeline.index, pipeline.multilingual = index, Ranker(Translating(), steps)
+    pipeline.index, pipeline.multilingual = index, Ranker(Translating(), is_english=False)
     scripted = Scripted(LIKELY)
-    pipeline.short_answers = ShortAnswers(scripted, scripted, load_check(WRITER / CHECK_FILE))
+    pipeline.short_answers = ShortAnswers(scripted, scripted)
     return pipeline
 
 
@@ -172,7 +169,8 @@ def test_quotes_stay_in_the_original_and_only_english_gets_the_english_reranker_
     tutor: Pipeline, words: WordBackend, query: str, text: str, is_english: bool
 ) -> None:
     question = Question(query, passages(ENGLISH[3], text))
-    answer = tutor.reply(question, tutor.results(question, Stop()))
+    asking = tutor.asking(Stop())
+    answer = asking.reply(question, asking.results(question))
     assert (answer.mode, answer.text) == (Mode.QUOTED, text)
     assert bool(answer.slots) == bool(words.queries) == is_english
 

@@ -6,13 +6,13 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from tests.tutor.conftest import weighted
 from tests.tutor.quotes.oracle import has_valid_marks, unquoted
 from tests.tutor.samples import NASTY, SENTENCES, TEXTS
 from tutor.backends.base import Relevance
 from tutor.cancellation import Stop
 from tutor.pipeline import Pipeline
-from tutor.selection import SUGGESTIONS_MAX
+from tutor.ranking import RELATED_MAX
+from tutor.selection import section_of
 from tutor.types import Mode, Passage, Policy, Question
 
 pytestmark = pytest.mark.slow
@@ -75,13 +75,9 @@ QUESTIONS = st.builds(
 @given(
     question=QUESTIONS,
     odds=st.lists(NUMBERS, min_size=1, max_size=5),
-    threshold=st.sampled_from([0.0, 0.3, 1.0]),
 )
-def test_quotes_are_verbatim_and_the_text_has_nothing_else(
-    question: Question, odds: list[float], threshold: float
-) -> None:
-    calibration = weighted(threshold, 0.0, 1.0, coverage=2.0, window=0.5, unit=1.0, retrieval=1.0)
-    answer = Pipeline(Capricious(odds), calibration).answer(question, Stop())
+def test_quotes_are_verbatim_and_the_text_has_nothing_else(question: Question, odds: list[float]) -> None:
+    answer = Pipeline(Capricious(odds)).answer(question, Stop())
 
     assert 0.0 <= answer.confidence <= 1.0
     assert not any(set(quote.text) & set("\u200b\u202e\x1b") for quote in answer.quotes)
@@ -92,7 +88,8 @@ def test_quotes_are_verbatim_and_the_text_has_nothing_else(
         assert has_valid_marks(quote)
         assert bool(quote.text) == (question.policy is Policy.QUOTE)
     if answer.mode is Mode.ABSTAINED:
-        assert len({quote.passage for quote in answer.quotes}) <= SUGGESTIONS_MAX
+        sections = {section_of(question.passages[quote.passage]) for quote in answer.quotes}
+        assert len(sections) <= RELATED_MAX * max(1, len(answer.parts))
     else:
         assert answer.mode is (Mode.QUOTED if question.policy is Policy.QUOTE else Mode.HINT)
         assert answer.quotes

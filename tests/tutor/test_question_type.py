@@ -1,15 +1,8 @@
-"""Parsing questions: names, definitions and types."""
+"""Parsing questions: names, comparisons and requests."""
 
 import pytest
 
-from tutor.question_type import (
-    ParsedQuestion,
-    definition_overlap,
-    is_yes_no,
-    parse_question,
-    proper_names,
-)
-from tutor.types import QuestionType
+from tutor.question_type import compared, example_asked, is_yes_no, proper_names, subject_to_explain
 
 
 @pytest.mark.parametrize(
@@ -25,52 +18,6 @@ from tutor.types import QuestionType
 )
 def test_proper_names_have_capitals_or_digits(query: str, found: set[str]) -> None:
     assert proper_names(query) == found
-
-
-@pytest.mark.parametrize(
-    ("query", "sentence", "share"),
-    [
-        ("What is a quorum?", "A quorum is a set of nodes.", 1.0),
-        ("whats a quorum", "A quorum is a set of nodes.", 1.0),
-        ("What does idempotent mean?", "A call is idempotent if it may be repeated.", 0.5),
-        ("What is a quorum?", "A read quorum is a set of nodes.", 0.5),
-        ("What is a quorum?", "A quorum is slow.", 0.0),
-        ("What is a quorum?", "Nodes wait.", 0.0),
-        ("When is a quorum reached?", "A quorum is a set of nodes.", 0.0),
-    ],
-)
-def test_a_definition_matches_by_its_subject(query: str, sentence: str, share: float) -> None:
-    assert definition_overlap(query, sentence) == share
-
-
-@pytest.mark.parametrize(
-    ("query", "form", "subjects"),
-    [
-        ("Explain how a term ends", QuestionType.EXPLANATION, ("how a term ends",)),
-        ("hi, can you explain terms to me please?", QuestionType.EXPLANATION, ("terms",)),
-        ("What is a term? Please explain.", QuestionType.EXPLANATION, ("What is a term",)),
-        ("how does a vote work", QuestionType.EXPLANATION, ("how does a vote work",)),
-        ("difference between a term and an epoch", QuestionType.COMPARISON, ("term", "epoch")),
-        ("Terms vs. epochs", QuestionType.COMPARISON, ("Terms", "epochs")),
-        ("Terms and epochs, how do they differ?", QuestionType.COMPARISON, ("Terms", "epochs")),
-        (
-            "How is a term different from an epoch in Raft?",
-            QuestionType.COMPARISON,
-            ("term", "epoch in Raft"),
-        ),
-        ("Which roles can a server have?", QuestionType.LIST, ("Which roles can a server have",)),
-        ("What are the steps of an election?", QuestionType.LIST, ("steps of an election",)),
-        ("Name all roles", QuestionType.LIST, ("roles",)),
-        ("give me an example of a split vote", QuestionType.EXAMPLE, ("a split vote",)),
-        ("Show me the pseudocode for voting", QuestionType.CODE, ("pseudocode for voting",)),
-        ("How do I call the vote service?", QuestionType.CODE, ("the vote service",)),
-        ("What is the formula for the quorum size?", QuestionType.CODE, ("formula for the quorum size",)),
-    ],
-)
-def test_recognises_questions_for_long_answers(
-    query: str, form: QuestionType, subjects: tuple[str, ...]
-) -> None:
-    assert parse_question(query) == ParsedQuestion(form, subjects)
 
 
 @pytest.mark.parametrize(
@@ -91,8 +38,8 @@ def test_recognises_questions_for_long_answers(
         "",
     ],
 )
-def test_other_questions_ask_for_a_sentence(query: str) -> None:
-    assert parse_question(query) == ParsedQuestion(QuestionType.SENTENCE, (query,))
+def test_other_questions_are_plain(query: str) -> None:
+    assert not (compared(query) or example_asked(query) or subject_to_explain(query))
 
 
 @pytest.mark.parametrize(
@@ -107,3 +54,22 @@ def test_other_questions_ask_for_a_sentence(query: str) -> None:
 )
 def test_recognises_questions_for_yes_or_no(question: str, asks: bool) -> None:
     assert is_yes_no(question) == asks
+
+
+@pytest.mark.parametrize(
+    ("query", "sides"),
+    [
+        ("difference between a term and an epoch", ("term", "epoch")),
+        ("Terms vs. epochs", ("Terms", "epochs")),
+        ("Terms and epochs, how do they differ?", ("Terms", "epochs")),
+        ("How is a term different from an epoch in Raft?", ("term", "epoch in Raft")),
+    ],
+)
+def test_recognises_the_sides_of_a_comparison(query: str, sides: tuple[str, str]) -> None:
+    assert compared(query) == sides
+
+
+def test_recognises_the_subject_of_a_request() -> None:
+    assert subject_to_explain("Explain how a term ends") == "how a term ends"
+    assert subject_to_explain("hi, can you explain terms to me please?") == "terms"
+    assert example_asked("give me an example of a split vote") == "a split vote"

@@ -1,68 +1,132 @@
-"""Ranking candidates in steps, and the file with their weights."""
+"""The order of the paragraphs, which of them may be shown, and when a reply is sure."""
 
-import json
 import subprocess
 import sys
 from collections.abc import Sequence
-from dataclasses import asdict, replace
-from pathlib import Path
+from dataclasses import replace
 
 import pytest
 
-from tests.tutor.conftest import CLOCKS, LEXICAL, FixedScores, WordBackend, WordEmbedder, marks, weighted
-from tutor.backends.base import Relevance
+from tests.tutor.conftest import CLOCKS, FixedScores, WordBackend, WordEmbedder, marks
+from tests.tutor.samples import ANSWER, LIKELY, Scripted
+from tutor.answer import NOT_COVERED
+from tutor.backends.base import Relevance, Reranker
 from tutor.cancellation import Stop
 from tutor.index import Index
 from tutor.pipeline import Pipeline
-from tutor.ranking import (
-    CLEAR_MIN,
-    GLANCE,
-    THOROUGH,
-    CalibrationUnreadable,
-    load_calibration,
-    log_odds,
-    save_calibration,
-)
-from tutor.types import Mode, Passage, Question, Study
-from tutor.wording import Query
-
-pytestmark = pytest.mark.slow
+from tutor.ranking import CLEAR_ODDS, ROUNDS, SENTENCES_READ
+from tutor.short_answer import ShortAnswers
+from tutor.types import Answer, Mode, Passage, Place, Question, Step, Study, Turn
+from tutor.wording import Query, queries_in
 
 RED, BLUE = "The red box holds keys.", "The blue box holds no keys."
-BOXES = (Passage("M1", "", "", "", RED, 1.0), Passage("M2", "", "", "", BLUE, 1.0))
-NEVER_SURE = weighted(1.0, coverage=4.0, words=1.0)
+FACT = "Dough rises slowly in a cold room."
+REASON = "Yeast is a living thing. It makes less gas in a cold room, so dough rises slowly."
+WHY = "Why does dough rise slowly in a cold room?"
 
 
-class Counting(WordBackend):
-    def __init__(self) -> None:
-        super().__init__()
-        self.texts = 0
+def notes(*texts: str) -> tuple[Passage, ...]:
+    return tuple(Passage(f"M{at}", "Notes", "", "", text, 1.0) for at, text in enumerate(texts, 1))
+
+
+def scored(**odds: float) -> Reranker:
+    """Each text gets the log odds of the first of these words that it has."""
+    return FixedScores({word: Relevance(each) for word, each in odds.items()})
+
+
+def answer(reranker: Reranker | None, message: str, *texts: str, turn: Turn | None = None) -> Answer:
+    return Pipeline(reranker).answer(Question(message, notes(*texts), turns=(turn,) if turn else ()), Stop())
+
+
+def quoted(made: Answer) -> list[str]:
+    return [each.text for each in made.quotes]
+
+
+class Counting(FixedScores):
+    texts = 0
 
     def rerank(self, query: str, texts: Sequence[str], stop: Stop) -> Sequence[Relevance]:
         self.texts += len(texts)
         return super().rerank(query, texts, stop)
 
 
-@pytest.mark.parametrize("feature", ["window", "unit"])
 @pytest.mark.parametrize("likelier", [RED, BLUE])
-def test_the_reranker_decides_between_lexically_equal_sentences(feature: str, likelier: str) -> None:
-    pipeline = Pipeline(FixedScores({likelier: Relevance(5.0)}), weighted(0.5, 0.1, None, **{feature: 1.0}))
-    assert pipeline.answer(Question("Which box?", BOXES), Stop()).text == likelier
+def test_the_reranker_decides_between_lexically_equal_paragraphs(likelier: str) -> None:
+    assert answer(FixedScores({likelier: Relevance(5.0)}), "Which box?", RED, BLUE).text == likelier
 
 
-@pytest.mark.parametrize(("other", "quoted"), [(4.9, [BLUE, RED]), (2.0, [BLUE])])
-def test_adds_a_sentence_only_if_it_is_nearly_as_likely(other: float, quoted: list[str]) -> None:
-    pipeline = Pipeline(FixedScores({BLUE: Relevance(5.0), RED: Relevance(other)}), weighted(unit=1.0))
-    assert [each.text for each in pipeline.answer(Question("Which box?", BOXES), Stop()).quotes] == quoted
+def test_the_meaning_finds_a_paragraph_that_shares_no_word_with_the_question() -> None:
+    texts, pipeline = ("Rain may fall at night.", "The leader sends heartbeats."), Pipeline(None)
+    for index, first in ((None, texts[0]), (Index(WordEmbedder()), texts[1])):
+        pipeline.index = index
+        assert pipeline.asking(Stop()).rank(Query("boss", "boss"), notes(*texts))[0].paragraph.text == first
 
 
-def test_the_meaning_finds_a_sentence_that_shares_no_word_with_the_question() -> None:
-    texts = ("Rain may fall at night.", "The leader sends heartbeats.")
-    passages = [Passage("M1", "", "", "", text, 0.0) for text in texts]
-    pipeline, query = Pipeline(None, weighted(meaning=1.0)), Query("boss", "boss")
-    assert pipeline.rank(query, passages, Stop())[0].candidate.unit.text == texts[0]
-    pipeline.index = Index(WordEmbedder())
-    assert pipeline.rank(query, passages, Stop())[0].candidate.unit.text == texts[1]
+def test_a_paragraph_that_seems_to_answer_does_not_hide_a_better_one() -> None:
+    assert answer(scored(Yeast=5.0, Dough=2.5), WHY, FACT, REASON).text == REASON
+
+
+@pytest.mark.parametrize(("odds", "read"), [(CLEAR_ODDS, ROUNDS[0] + 1), (-9.0, ROUNDS[-1])])
+def test_the_reranker_reads_on_only_without_a_clear_answer_and_no_text_twice(odds: float, read: int) -> None:
+    reranker = Counting({"": Relevance(odds)})
+    texts = ["A clock ticks. A clock is here.", *(f"The clock {number} is here." for number in range(40))]
+    Pipeline(reranker).asking(Stop()).rank(Query("clock", "clock"), notes(*texts))
+    assert read <= reranker.texts <= read + 1
+
+
+def test_after_a_doubtful_round_the_answer_is_found_further_down() -> None:
+    texts = [f"Box {number} is here." for number in range(ROUNDS[-1])]
+    reranker = FixedScores({texts[0]: Relevance(0.0), texts[-1]: Relevance(9.0)})
+    assert answer(reranker, "Which box?", *texts).text == texts[-1]
+
+
+@pytest.mark.parametrize(
+    "query",
+    ["What is sourdough?", "Explain sourdough", "sourdough vs yeast", "example of bread", "list all breads"],
+)
+def test_the_reranker_reads_a_limited_number_of_texts_for_every_type_of_question(query: str) -> None:
+    many = " ".join(f"The bread number {number} is a sourdough with yeast in it." for number in range(300))
+    reranker = Counting({"": Relevance(0.0)})
+    Pipeline(reranker).answer(Question(query, (replace(CLOCKS, text=many),)), Stop())
+    assert 0 < reranker.texts <= ROUNDS[-1] + 3 * SENTENCES_READ
+
+
+@pytest.mark.parametrize(("rival", "shown"), [(0.0, [REASON, FACT]), (-2.0, [REASON])])
+def test_a_second_paragraph_must_be_clearly_related_by_itself(rival: float, shown: list[str]) -> None:
+    assert quoted(answer(scored(Yeast=1.5, Dough=rival), WHY, FACT, REASON)) == shown
+
+
+@pytest.mark.parametrize("has_index", [False, True])
+@pytest.mark.parametrize("reranker", [None, scored(fail=-1.0)], ids=["words", "reranker"])
+def test_the_best_of_several_unrelated_paragraphs_is_not_shown(
+    reranker: Reranker | None, has_index: bool
+) -> None:
+    policy = "Students who copy homework fail the course. This is reported after the exam."
+    pipeline = Pipeline(reranker)
+    pipeline.index = Index(WordEmbedder()) if has_index else None
+    question = Question("why does my median_vs_mean fail on [1,2,3,4]?", notes(policy, FACT))
+    assert pipeline.answer(question, Stop()).text == NOT_COVERED
+
+
+@pytest.mark.parametrize("asked", [WHY, "What happens to dough if the room is cold?"])
+@pytest.mark.parametrize(("explains", "mode"), [(-3.0, Mode.ABSTAINED), (3.0, Mode.QUOTED)])
+def test_a_sentence_with_the_words_of_a_why_is_sure_only_if_its_paragraph_explains(
+    asked: str, explains: float, mode: Mode
+) -> None:
+    assert answer(FixedScores({FACT: Relevance(8.0, explains=explains)}), asked, FACT).mode is mode
+
+
+@pytest.mark.parametrize(
+    ("query", "text", "mode"),
+    [
+        ("When is the eclipse?", "The eclipse is on Monday.", Mode.QUOTED),
+        ("When is the exam?", "The exam is on Monday.", Mode.ABSTAINED),
+        ("When is the review?", "The review is on Monday, after the quiz and the lecture.", Mode.ABSTAINED),
+    ],
+)
+def test_the_rules_of_a_course_have_their_own_threshold(query: str, text: str, mode: Mode) -> None:
+    made = answer(scored(Monday=2.5), query, text)
+    assert (made.mode, quoted(made)) == (mode, [text])
 
 
 @pytest.mark.parametrize(
@@ -78,195 +142,87 @@ def test_the_meaning_finds_a_sentence_that_shares_no_word_with_the_question() ->
 def test_a_false_premise_gets_the_best_sentence_without_a_verdict(
     query: str, best: float, contradicts: float, study: Study | None, mode: Mode
 ) -> None:
-    reranker = FixedScores({BLUE: Relevance(best, contradicts)})
-    made = Pipeline(reranker, weighted(contradiction=2.0, unit=1.0)).answer(Question(query, BOXES), Stop())
+    made = answer(FixedScores({BLUE: Relevance(best, contradicts)}), query, RED, BLUE)
     assert (made.short_answer, made.study, made.mode) == ("", study, mode)
-    assert [quote.text for quote in made.quotes] == ([BLUE] if study or mode is Mode.QUOTED else [])
+    assert quoted(made) == ([BLUE] if study or mode is Mode.QUOTED else [])
 
 
-@pytest.mark.parametrize(
-    "query",
-    ["What is sourdough?", "Explain sourdough", "sourdough vs yeast", "example of bread", "list all breads"],
-)
-def test_the_reranker_reads_a_limited_number_of_texts_for_every_type_of_question(query: str) -> None:
-    many = " ".join(f"The bread number {number} is a sourdough with yeast in it." for number in range(300))
-    reranker = Counting()
-    Pipeline(reranker, NEVER_SURE).answer(Question(query, (replace(CLOCKS, text=many),)), Stop())
-    assert 0 < reranker.texts <= 2 * (THOROUGH.windows + THOROUGH.units)
+def test_an_entry_of_the_faq_competes_with_the_paragraphs() -> None:
+    fact, entry = notes(FACT, "The yeast is asleep.")
+    question = Question(WHY, (fact, replace(entry, endorsed=True)))
+    assert Pipeline(scored(Dough=1.0, asleep=8.0)).answer(question, Stop()).text == entry.text
 
 
-def test_candidates_that_a_step_does_not_read_follow_the_others_once(words: WordBackend) -> None:
-    passages = [
-        replace(CLOCKS, text=f"Clock {number} is a counter.") for number in range(3 * THOROUGH.windows)
-    ]
-    ranking = Pipeline(words, NEVER_SURE).rank(Query("a clock", "a clock"), passages, Stop())
-    assert sorted(each.candidate.passage for each in ranking) == list(range(len(passages)))
-    read = [len({"window", "unit"} & each.candidate.features.keys()) for each in ranking]
-    assert read == sorted(read, reverse=True)
-    assert (read.count(2), read.count(0)) == (THOROUGH.units, len(passages) - THOROUGH.windows)
+def test_a_list_whose_introduction_has_the_question_is_highlighted_whole() -> None:
+    text = "Dough rises slowly with:\n- little yeast\n- much salt"
+    pipeline, scripted = Pipeline(WordBackend()), Scripted(LIKELY)
+    pipeline.short_answers = ShortAnswers(scripted, scripted)
+    made = pipeline.answer(
+        Question("When does dough rise slowly?", notes(f"Bread is old.\n\n{text}")), Stop()
+    )
+    assert (marks(made), made.short_answer) == ([text], "")
 
 
-@pytest.mark.parametrize("other", ["Yes.", "Sure."])
-def test_an_equally_good_rival_leaves_no_lead(other: str) -> None:
-    entries = [
-        Passage("Q1", "", "", "Is the red box open?", "Yes.", 1.0),
-        Passage("Q2", "", "", "Is the blue box open?", other, 1.0),
-    ]
-    assert Pipeline(None, LEXICAL).rank(Query("box", "box"), entries, Stop())[0].lead == 0.0
+def test_a_follow_up_is_read_with_its_earlier_turn(words: WordBackend) -> None:
+    turn = Turn("when does dough rise slowly", (Place("M1", 0, len(FACT)),), is_sure=True)
+    answer(words, "why is that?", FACT, REASON, turn=turn)
+    assert "when does dough rise slowly [SEP] why is that?" in words.queries
 
 
-@pytest.mark.parametrize(
-    ("query", "text", "mode"),
-    [
-        ("When is the eclipse?", "The eclipse is on Monday.", Mode.QUOTED),
-        ("When is the exam?", "The exam is on Monday.", Mode.ABSTAINED),
-        ("When is the review?", "The review is on Monday, after the quiz and the lecture.", Mode.ABSTAINED),
-    ],
-)
-def test_the_rules_of_a_course_have_their_own_threshold(query: str, text: str, mode: Mode) -> None:
-    strict = {name: replace(step, rules=replace(step.rules, sure=1.0)) for name, step in LEXICAL.items()}
-    made = Pipeline(None, strict).answer(Question(query, (replace(CLOCKS, text=text),)), Stop())
-    assert (made.mode, [quote.text for quote in made.quotes]) == (mode, [text])
+@pytest.mark.parametrize("message", ["why", "any downsides?", "who found that"])
+@pytest.mark.parametrize(("odds", "shown"), [(1.0, ["Yeast makes less gas then."]), (-5.0, [])])
+def test_a_sentence_that_was_no_highlight_is_quoted_alone_unless_its_paragraph_is_rejected(
+    message: str, odds: float, shown: list[str]
+) -> None:
+    text = f"{FACT} Yeast makes less gas then."
+    whole, first = Place("M1", 0, len(text)), Place("M1", 0, len(FACT))
+    turn = Turn("when does dough rise slowly", (whole,), is_sure=True, marked=(first,))
+    assert quoted(answer(scored(gas=odds), message, text, turn=turn)) == shown
+    assert not answer(scored(gas=odds), message, text, turn=replace(turn, marked=())).quotes
 
 
-def test_a_saved_calibration_is_loaded_unchanged(tmp_path: Path) -> None:
-    calibration = weighted(contradiction=2.0, coverage=1.5, unit=0.5)
-    save_calibration(tmp_path / "calibration.json", calibration)
-    assert load_calibration(tmp_path / "calibration.json") == calibration
+@pytest.mark.parametrize(("subject", "line"), [("Lamport clock", f"It is {ANSWER}."), ("turnstile", "")])
+def test_a_follow_up_gets_a_line_only_about_the_subject_of_its_conversation(subject: str, line: str) -> None:
+    first = "A Lamport clock was described in 1978."
+    turn = Turn("when was the Lamport clock described", (Place("M1", 0, len(first)),), is_sure=True)
+    pipeline, scripted = Pipeline(scored(counter=9.0)), Scripted(LIKELY)
+    pipeline.short_answers = ShortAnswers(scripted, scripted)
+    passages = notes(first, f"As a device, a {subject} is {ANSWER}.")
+    made = pipeline.answer(Question("what kind of device is it", passages, turns=(turn,)), Stop())
+    assert (made.short_answer, bool(made.quotes)) == (line, bool(line))
 
 
-@pytest.mark.parametrize(
-    "content",
-    [
-        "",
-        "[]",
-        '{"words": {}}',
-        json.dumps({name: asdict(step) | {"order": {"rhyme": 1}} for name, step in LEXICAL.items()}),
-    ],
-    ids=["empty", "list", "incomplete", "unknown feature"],
-)
-def test_the_error_names_an_unreadable_calibration(tmp_path: Path, content: str) -> None:
-    (tmp_path / "weights.json").write_text(content)
-    with pytest.raises(CalibrationUnreadable, match=r"weights\.json"):
-        load_calibration(tmp_path / "weights.json")
+@pytest.mark.parametrize("step", [None, Step(Study.OWN_RESULT)])
+@pytest.mark.parametrize("other", ["6", "10", "0.5", "$40", "7%"])
+def test_a_students_own_result_gets_no_number_of_an_example(step: Step | None, other: str) -> None:
+    method = "The hydration of a dough is its water / 100 g of flour. Bakers weigh both."
+    question = Question("I got 8 for the hydration of my dough", (), step=step)
+    passages = notes(f"{method} The hydration of this dough is {other} here.")
+    made = Pipeline(None).answer(replace(question, passages=passages), Stop())
+    assert (made.study, made.text) == (Study.OWN_RESULT, method)
 
 
+@pytest.mark.slow
 def test_ranking_imports_neither_torch_nor_transformers_nor_grpc() -> None:
     program = (
-        "import sys, tutor.answer, tutor.ranking, tutor.features, tutor.pipeline\n"
+        "import sys, tutor.pipeline\n"
         "sys.exit(any(name in sys.modules for name in ('torch', 'transformers', 'grpc')))"
     )
     assert subprocess.run([sys.executable, "-c", program], check=False, timeout=60).returncode == 0
 
 
-@pytest.mark.parametrize(
-    ("message", "log_odds", "mode"),
-    [
-        ("Which box is red?", 1.5, Mode.QUOTED),
-        ("Where is it?", 1.5, Mode.ABSTAINED),
-        ("Where is it?", 2.1, Mode.QUOTED),
-    ],
-)
-def test_an_answer_without_the_words_of_the_question_must_convince_the_reranker(
-    message: str, log_odds: float, mode: Mode
-) -> None:
-    pipeline = Pipeline(FixedScores({RED: Relevance(log_odds)}), weighted(0.3, 0.1, None, unit=1.0))
-    assert pipeline.answer(Question(message, BOXES[:1]), Stop()).mode is mode
-
-
-class Distracted(WordBackend):
-    """Finds every text unlikely if the question comes with other words."""
-
-    def rerank(self, query: str, texts: Sequence[str], stop: Stop) -> Sequence[Relevance]:
-        return [Relevance(5.0 if query.startswith("Which") else 1.0) for _ in texts]
+def test_a_comparison_begins_with_the_sentence_that_has_both_sides() -> None:
+    apart = "Wheat makes an elastic dough, whereas rye sticks."
+    assert marks(answer(None, "rye vs wheat", "Rye is sold in paper bags.", apart)) == [apart]
 
 
 @pytest.mark.parametrize(
-    ("message", "mode"),
+    ("message", "read"),
     [
-        ("I was reading all night. Which box is red?", Mode.QUOTED),
-        ("I am only auditing. Which exam box is red?", Mode.ABSTAINED),
-        ("I get a KeyError from paint(box). Which box is red?", Mode.ABSTAINED),
+        ("ok so what even is rye, exactly?", "what is rye?"),
+        ("is delivery exactly once", None),
+        ("is 2 even", None),
     ],
 )
-def test_a_question_is_also_ranked_without_its_chat_but_not_without_a_condition_or_an_error(
-    message: str, mode: Mode
-) -> None:
-    pipeline = Pipeline(Distracted(), weighted(0.5, 0.1, None, unit=1.0))
-    assert pipeline.answer(Question(message, BOXES[:1]), Stop()).mode is mode
-
-
-class LedAstray(WordBackend):
-    """Finds the red box for the question alone, and only the blue one with the rest of its message."""
-
-    def rerank(self, query: str, texts: Sequence[str], stop: Stop) -> Sequence[Relevance]:
-        wanted, odds = (RED, 5.0) if query.startswith("Which") else (BLUE, 1.5)
-        return [Relevance(odds if wanted in text else -9.0) for text in texts]
-
-
-def test_a_question_without_its_chat_gets_no_answer_that_the_whole_message_rules_out() -> None:
-    pipeline = Pipeline(LedAstray(), weighted(0.5, 0.1, None, unit=1.0))
-    assert pipeline.answer(Question("Which box is best to take?", BOXES), Stop()).text == RED
-    made = pipeline.answer(
-        Question("I was painting ships all night. Which box is best to take?", BOXES), Stop()
-    )
-    assert (made.mode, [each.text for each in made.quotes]) == (Mode.ABSTAINED, [BLUE])
-
-
-@pytest.mark.parametrize(
-    ("message", "heading", "text", "quoted"),
-    [
-        ("list the ways to store keys", "Storing keys", "- Keys go in a box.\n- Hooks hold them.", None),
-        ("show me an example of a lost key", "Worked example: a lost key", "Ada walks. She knocks.", None),
-        ("write down the key formula", "Key formula", "k = d * 2\n\nThe key formula doubles.", "k = d * 2"),
-    ],
-)
-def test_a_question_that_names_a_heading_gets_the_list_example_or_formula_below_it(
-    message: str, heading: str, text: str, quoted: str | None
-) -> None:
-    pipeline = Pipeline(None, weighted(0.99, 0.1, None, coverage=1.0, words=1.0))
-    passage = replace(BOXES[0], heading=heading, text=text)
-    assert marks(pipeline.answer(Question(message, (passage,)), Stop())) == [quoted or text]
-
-
-@pytest.mark.parametrize(("message", "quotes"), [("Which exam box?", [RED, BLUE]), ("Which box?", [RED])])
-def test_a_second_likely_answer_is_quoted_for_a_rule(message: str, quotes: list[str]) -> None:
-    scores = FixedScores({RED: Relevance(6.0), BLUE: Relevance(3.0)})
-    answer = Pipeline(scores, weighted(0.5, 0.1, None, unit=1.0)).answer(Question(message, BOXES), Stop())
-    assert [each.text for each in answer.quotes] == quotes
-
-
-def test_a_calibration_with_a_retired_feature_still_loads(tmp_path: Path) -> None:
-    stored = {name: asdict(step) for name, step in LEXICAL.items()}
-    stored["unit"]["rules"]["weights"]["background"] = 1.4
-    (tmp_path / "old.json").write_text(json.dumps(stored))
-    assert load_calibration(tmp_path / "old.json") == LEXICAL
-
-
-@pytest.mark.parametrize(
-    ("subject", "probability", "is_clear"),
-    [
-        ("clock", CLEAR_MIN + 0.01, True),
-        ("clock", CLEAR_MIN - 0.01, False),
-        ("exam", 0.99, False),
-    ],
-)
-def test_the_ranking_ends_early_only_for_a_clear_answer_and_reads_no_text_twice(
-    subject: str, probability: float, is_clear: bool
-) -> None:
-    passages = [replace(CLOCKS, text=f"The {subject} {number} is here.") for number in range(40)]
-    reranker = Counting()
-    pipeline = Pipeline(reranker, weighted(0.2, coverage=2 + log_odds(probability)))
-    ranking = pipeline.rank(Query(subject, subject), passages, Stop())
-    assert ranking[0].probability == pytest.approx(probability)
-    assert reranker.texts == (GLANCE if is_clear else THOROUGH).windows, "each window is one unit"
-    assert sorted(each.candidate.passage for each in ranking) == list(range(len(passages)))
-
-
-@pytest.mark.parametrize("first", [Relevance(0.0), Relevance(6.0, 6.0)], ids=["unlikely", "contradicts"])
-def test_after_a_doubtful_glance_the_answer_is_found_further_down(first: Relevance) -> None:
-    texts = [f"Box {number} is here." for number in range(THOROUGH.windows)]
-    reranker = FixedScores({texts[0]: first, texts[-1]: Relevance(9.0)})
-    pipeline = Pipeline(reranker, weighted(contradiction=2.0, window=0.5, unit=0.5))
-    passages = tuple(replace(CLOCKS, text=text) for text in texts)
-    assert pipeline.answer(Question("Which box?", passages), Stop()).text == texts[-1]
+def test_words_of_emphasis_are_not_searched_for(message: str, read: str | None) -> None:
+    assert queries_in(message)[0].text == (read or message)

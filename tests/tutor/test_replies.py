@@ -6,22 +6,29 @@ from dataclasses import replace
 
 import pytest
 
-from tests.tutor.conftest import CLOCKS, COURSE, ELECTION, LEXICAL, WordBackend, WordEmbedder, marks, weighted
+from tests.tutor.conftest import (
+    CLOCKS,
+    COURSE,
+    ELECTION,
+    FixedScores,
+    WordBackend,
+    WordEmbedder,
+    marks,
+)
 from tutor.answer import MAY_HELP, NOT_COVERED
+from tutor.backends.base import Relevance, Reranker
 from tutor.cancellation import Stop
-from tutor.excerpts import ENTRY_WORDS
+from tutor.decision import REPLY_WORDS_MAX
+from tutor.excerpts import WORDS_MAX
 from tutor.index import Index
 from tutor.pipeline import Pipeline
-from tutor.ranking import Calibration
-from tutor.selection import ANSWER_UNITS_MAX
 from tutor.types import Answer, Mode, Passage, Policy, Question, Quote
 
 pytestmark = pytest.mark.slow
 
 LAMPORT = "A Lamport clock is a counter that orders events without a physical clock."
-NEVER_SURE = weighted(1.0, coverage=4.0, words=1.0)
-BY_WINDOW = weighted(context=4.0, words=1.0, coverage=1.0)
-VAGUE = "How does photosynthesis store the energy of sunlight in a leader?"
+NEVER_SURE = FixedScores({"": Relevance(0.0)})
+VAGUE = "Does a leader handle all client requests with a database?"
 UNRELATED = "How does photosynthesis store energy?"
 JOINING = Passage(
     "M5",
@@ -36,10 +43,10 @@ JOINING = Passage(
 def answer(
     query: str,
     passages: Sequence[Passage] = COURSE,
-    calibration: Calibration = LEXICAL,
+    reranker: Reranker | None = None,
     policy: Policy = Policy.QUOTE,
 ) -> Answer:
-    return Pipeline(WordBackend(), calibration).answer(Question(query, tuple(passages), policy), Stop())
+    return Pipeline(reranker or WordBackend()).answer(Question(query, tuple(passages), policy), Stop())
 
 
 def test_quotes_the_answer_with_its_passage() -> None:
@@ -74,18 +81,8 @@ def test_a_pronoun_adds_the_previous_sentence() -> None:
     ],
 )
 def test_a_fragment_an_item_or_a_row_with_its_header_is_an_answer(query: str, text: str, quoted: str) -> None:
-    made = answer(query, [replace(CLOCKS, text=text)], weighted(coverage=6.0))
+    made = answer(query, [replace(CLOCKS, text=text)])
     assert (made.mode, made.text, "\n\n".join(marks(made))) == (Mode.QUOTED, text, quoted)
-
-
-def test_an_answer_respects_the_limit() -> None:
-    text = " ".join(
-        f"The leader of term {number} is one server {'or another ' * 12}here." for number in range(9)
-    )
-    reading_on = weighted(0.2, coverage=1.5)
-    made = answer("What is the leader?", [Passage("M1", "Raft", "page 1", "Leader", text, 1.0)], reading_on)
-    assert made.mode is Mode.QUOTED
-    assert " ".join(marks(made)).count("The leader of") == ANSWER_UNITS_MAX
 
 
 def test_duplicate_sentences_are_quoted_once() -> None:
@@ -110,12 +107,12 @@ def test_answers_are_deterministic() -> None:
 
 
 def test_an_faq_entry_is_quoted_as_a_whole() -> None:
-    assert answer("can I join after the start", (*COURSE, JOINING), BY_WINDOW).text == JOINING.text
+    assert answer("can I join after the start", (*COURSE, JOINING)).text == JOINING.text
 
 
 def test_an_faq_entry_continues_in_the_next_passage() -> None:
     rest = replace(JOINING, text="The project still counts.", offset=len(JOINING.text) + 2)
-    made = answer("can I join after the start", (rest, CLOCKS, JOINING), BY_WINDOW)
+    made = answer("can I join after the start", (rest, CLOCKS, JOINING))
     assert made.text == f"{JOINING.text}\n\n{rest.text}"
 
 
@@ -123,15 +120,16 @@ def test_a_short_endorsed_answer_is_quoted_completely() -> None:
     known = Passage(
         "Q7", "FAQ", "", "size of a quorum", " Three! Two may be down. So be it. ", 1.0, endorsed=True
     )
-    made = answer("What is a quorum?", (known,), weighted(context=4.0))
-    assert made.quotes == (Quote(0, known.text.strip(), 1, len(known.text) - 1),)
+    made = answer("What is a quorum?", (known,))
+    assert [(each.text, each.start) for each in made.quotes] == [(known.text.strip(), 1)]
 
 
 def test_of_a_long_endorsed_answer_only_the_answering_sentence_and_its_neighbours_are_quoted() -> None:
-    long = f"Three servers are a quorum of five. {'Others may be down. ' * ENTRY_WORDS}"
+    long = f"Three servers are a quorum of five. {'Others may be down. ' * WORDS_MAX}"
     known = Passage("Q7", "FAQ", "", "", long, 1.0, endorsed=True)
     made, sentence = answer("What is a quorum?", (known,)), "Three servers are a quorum of five."
-    assert (marks(made), made.text) == ([sentence], sentence + " Others may be down." * 3)
+    assert marks(made) == [sentence]
+    assert len(made.text.split()) <= WORDS_MAX
 
 
 def test_a_reply_that_is_not_sure_marks_one_sentence_of_a_passage_with_title_and_heading() -> None:
@@ -144,7 +142,7 @@ def test_a_reply_that_is_not_sure_marks_one_sentence_of_a_passage_with_title_and
 
 
 def test_a_long_sentence_that_may_help_keeps_its_end_and_leaves_room_for_fewer() -> None:
-    text = f"The lab opens {'again and ' * 30}again, unless it rains."
+    text = f"The lab opens {'again and ' * 41}again, unless it rains."
     passages = [Passage(f"M{number}", "", "", f"Lab {number}", text, 1.0) for number in range(3)]
     assert [quote.text for quote in answer("Which lab?", passages, NEVER_SURE).quotes] == [text] * 2
 
@@ -160,7 +158,7 @@ def test_a_long_sentence_that_may_help_keeps_its_end_and_leaves_room_for_fewer()
     ids=["prose", "list", "table", "code"],
 )
 @pytest.mark.parametrize("message", ["Which lab?", "Which lab? When does a hall open? Is there a garage?"])
-def test_at_most_three_short_quotes_may_help(text: str, message: str) -> None:
+def test_at_most_three_quotes_of_limited_length_may_help(text: str, message: str) -> None:
     passages = [
         Passage(f"M{number}", f"Title {number}", "", f"{place} {number}", text, 1.0)
         for number, place in enumerate(["Lab", "Hall", "Garage"] * 2)
@@ -169,8 +167,7 @@ def test_at_most_three_short_quotes_may_help(text: str, message: str) -> None:
     shown = [passages[number] for number in {quote.passage for quote in made.quotes}]
     assert made.mode is Mode.ABSTAINED
     assert 1 <= len(shown) <= 3
-    assert sum(len(quote.text.split()) for quote in made.quotes) <= 150
-    assert all(len(each.split()) <= 45 for each in marks(made))
+    assert sum(len(quote.text.split()) for quote in made.quotes) <= REPLY_WORDS_MAX * max(1, len(made.parts))
     assert all(f"{each.material_title}, “{each.heading}”" in made.text for each in shown)
 
 
@@ -180,8 +177,8 @@ def test_an_faq_entry_takes_one_place_among_the_passages_that_may_help() -> None
     assert [quote.passage for quote in made.quotes].count(0) == 1
 
 
-def test_a_passage_that_is_close_in_meaning_may_help_however_unlikely_it_answers() -> None:
-    pipeline = Pipeline(WordBackend(), weighted(coverage=-50.0))
+def test_a_passage_that_is_close_in_meaning_may_help_although_it_is_unlikely_to_answer() -> None:
+    pipeline = Pipeline(FixedScores({"": Relevance(-2.2)}))
     question = Question("Lamport ticker?", (replace(CLOCKS, text=LAMPORT),))
     assert pipeline.answer(question, Stop()).text == NOT_COVERED
     pipeline.index = Index(WordEmbedder())
@@ -265,8 +262,9 @@ def test_says_once_that_nothing_is_related_to_any_question() -> None:
     ],
 )
 def test_code_within_one_line_gets_no_passage_that_only_shares_a_word(message: str) -> None:
-    assert answer(" ".join(re.findall(r"\w+", message.removeprefix("my ")))).quotes, "the same words as prose"
-    assert answer(message).text == NOT_COVERED
+    prose = " ".join(re.findall(r"\w+", message.removeprefix("my ")))
+    assert answer(prose, reranker=NEVER_SURE).quotes, "the same words as prose"
+    assert answer(message, reranker=NEVER_SURE).text == NOT_COVERED
 
 
 @pytest.mark.parametrize(
@@ -285,16 +283,10 @@ def test_a_passage_may_help_if_it_explains_the_code_or_the_question_has_none(mes
 
 
 def test_code_within_one_line_gets_a_passage_that_is_close_in_meaning() -> None:
-    pipeline = Pipeline(WordBackend(), NEVER_SURE)
+    pipeline = Pipeline(NEVER_SURE)
     passage = replace(CLOCKS, heading="", text="A follower resets its timer.")
     question = Question("a follower resets its timer with timer.restart()?", (passage,))
     assert not pipeline.answer(question, Stop()).quotes
     pipeline.index = Index(WordEmbedder())
     pipeline.index.add(passage.heading, passage.text)
     assert [each.text for each in pipeline.answer(question, Stop()).quotes] == [passage.text]
-
-
-@pytest.mark.parametrize(("weight", "mode"), [(2.2, Mode.ABSTAINED), (4.0, Mode.QUOTED)])
-def test_a_passage_that_explains_none_of_the_code_needs_a_clear_answer(weight: float, mode: Mode) -> None:
-    passage = replace(CLOCKS, text="A read may return the first value.")
-    assert answer("is print(i) the first value in the row", [passage], weighted(words=weight)).mode is mode

@@ -94,9 +94,9 @@ def test_a_passage_that_may_help_comes_without_unrelated_ones() -> None:
 
 
 def test_a_passage_that_may_help_ends_before_an_exercise() -> None:
-    text = "Tuples are written with commas.\n\nExercise 1: Can tuples be sorted in place?"
+    text = "Tuples are sorted by a copy.\n\nExercise 1: Can tuples be sorted in place?"
     made = answer("Can tuples be sorted in place?", Passage("M4", "Notes", "", "Tuples", text, 1.0))
-    assert [quote.text for quote in made.quotes] == ["Tuples are written with commas."]
+    assert [quote.text for quote in made.quotes] == ["Tuples are sorted by a copy."]
 
 
 @pytest.mark.parametrize("between", ["Solution:", "We now return to the lecture."])

@@ -13,10 +13,8 @@ from tests.tutor.conftest import COURSE
 from tutor.__main__ import WEIGHTS
 from tutor.cancellation import Stop
 from tutor.pipeline import Pipeline
-from tutor.selection import select_suggestions
 from tutor.service.loading import load_pipeline
 from tutor.types import Mode, Passage, Question
-from tutor.wording import Query
 
 pytestmark = pytest.mark.slow
 
@@ -144,9 +142,5 @@ def test_concurrent_questions_get_the_same_answers(shipped: Pipeline) -> None:
 def test_shared_words_bring_no_passage_that_the_reranker_rejects(shipped: Pipeline) -> None:
     text = "A list holds values of one type. The length of a list is the number of its values."
     passages = (Passage("M1", "Notes", "", "Lists", text, 1.0),)
-    query = "how do i read a text file into a list"
-    best, *_ = shipped.rank(Query(query, query), passages, Stop())
-    close = replace(best, candidate=replace(best.candidate, similarity=0.4))
-    assert close.is_related
-    assert not select_suggestions(query, passages, [close]).spans
-    assert select_suggestions("lists", passages, [close]).spans
+    assert not shipped.answer(Question("how do i read a text file into a list", passages), Stop()).quotes
+    assert shipped.answer(Question("lists", passages), Stop()).quotes

@@ -10,48 +10,32 @@ import pytest
 from documents.model import DOUBTFUL
 from protos import tutor_pb2
 from protos.shared.text_caches import clear_text_caches
-from tests.tutor.conftest import COURSE, FixedScores, WordBackend, request, serving, weighted
+from tests.tutor.conftest import COURSE, FixedScores, WordBackend, request, serving
 from tests.tutor.samples import ANSWER, LIKELY, SURE, UNLIKELY, UNSURE, Scripted
-from tutor.__main__ import WEIGHTS
 from tutor.backends.answer_finder import ANSWER_TOKENS_MAX, AnswerFinder
 from tutor.backends.base import Relevance
 from tutor.backends.gpt2 import Writer, load_prepared
 from tutor.backends.gpt2_weights import convert
 from tutor.cancellation import Stop, Stopped
-from tutor.draft_check import CHECK_FILE, Check, load_check
 from tutor.drafting import Span, has_begun_to_copy, prompt
 from tutor.pipeline import Pipeline
-from tutor.ranking import CLEAR_MIN, FINDER_GAP_MAX, log_odds
-from tutor.service.loading import WRITER
 from tutor.short_answer import ShortAnswers
-from tutor.types import Basis, Mode, Passage, Policy, Question, Study
+from tutor.types import Basis, Mode, Passage, Policy, Question
 
 QUESTION = Question("What is a Lamport clock?", COURSE)
 EVIDENCE = "Logical clocks: A Lamport clock is a counter that orders events without a physical clock."
-CALIBRATION = weighted(coverage=6.0)
-IN_DOUBT = 2.0 + log_odds(CLEAR_MIN - 0.05)
-"""With these log odds from the reranker, an answer is not quite clear, so the answer finder reads it."""
 
 
-@pytest.fixture(scope="module")
-def check() -> Check:
-    return load_check(WEIGHTS / WRITER / CHECK_FILE)
-
-
-def quoting(
-    check: Check, drafts: Mapping[str, float] | None, found: float = 10.0
-) -> tuple[Pipeline, Scripted]:
-    pipeline, scripted = Pipeline(WordBackend(), CALIBRATION), Scripted(drafts, found)
-    pipeline.short_answers = ShortAnswers(scripted, scripted, check)
+def quoting(drafts: Mapping[str, float] | None, found: float = 10.0) -> tuple[Pipeline, Scripted]:
+    pipeline, scripted = Pipeline(WordBackend()), Scripted(drafts, found)
+    pipeline.short_answers = ShortAnswers(scripted, scripted)
     return pipeline, scripted
 
 
-def test_a_likely_draft_is_shown_above_unchanged_quotes(check: Check) -> None:
-    pipeline, writer = quoting(
-        check, {f"It is {ANSWER}. It is a clock.": SURE, "It is a physical clock.": UNSURE}
-    )
+def test_a_likely_draft_is_shown_above_unchanged_quotes() -> None:
+    pipeline, writer = quoting({f"It is {ANSWER}. It is a clock.": SURE, "It is a physical clock.": UNSURE})
     answer = pipeline.answer(QUESTION, Stop())
-    alone = Pipeline(WordBackend(), CALIBRATION).answer(QUESTION, Stop())
+    alone = Pipeline(WordBackend()).answer(QUESTION, Stop())
     assert (answer.short_answer, answer.writer) == (f"It is {ANSWER}.", "scripted")
     assert (answer.text, answer.quotes) == (alone.text, alone.quotes)
     assert writer.evidence == EVIDENCE.replace(ANSWER, f"« {ANSWER} »")
@@ -61,16 +45,15 @@ def test_a_likely_draft_is_shown_above_unchanged_quotes(check: Check) -> None:
     "message",
     ["I googled for an hour and still don't know {}", "Dear professor, {} I have to present this tomorrow."],
 )
-def test_a_question_within_a_message_is_answered_like_the_question_alone(check: Check, message: str) -> None:
-    pipeline, _ = quoting(check, LIKELY)
+def test_a_question_within_a_message_is_answered_like_the_question_alone(message: str) -> None:
+    pipeline, _ = quoting(LIKELY)
     asked = replace(QUESTION, query=message.format(QUESTION.query))
     answer, alone = (pipeline.answer(each, Stop()) for each in (asked, QUESTION))
     assert (answer.text, answer.short_answer) == (alone.text, alone.short_answer)
 
 
-@pytest.mark.parametrize(("log_prob", "found"), [(UNSURE, 10.0), (-0.5, -3.0)])
-def test_an_unlikely_draft_is_not_shown(check: Check, log_prob: float, found: float) -> None:
-    answer = quoting(check, {f"It is {ANSWER}.": log_prob}, found)[0].answer(QUESTION, Stop())
+def test_an_unlikely_draft_is_not_shown() -> None:
+    answer = quoting({f"It is {ANSWER}.": UNSURE})[0].answer(QUESTION, Stop())
     assert (answer.mode, answer.short_answer) == (Mode.QUOTED, "")
 
 
@@ -78,18 +61,16 @@ def test_an_unlikely_draft_is_not_shown(check: Check, log_prob: float, found: fl
     ("place", "name", "has_line"),
     [("page 2", "Δt", False), ("page 2", "It", True), ("section 2", "Δt", True)],
 )
-def test_a_formula_from_a_page_gets_no_short_answer(
-    check: Check, place: str, name: str, has_line: bool
-) -> None:
+def test_a_formula_from_a_page_gets_no_short_answer(place: str, name: str, has_line: bool) -> None:
     text = f"A Lamport clock is {ANSWER}, and {name} needs no physical clock."
     asked = replace(QUESTION, passages=(Passage("M1", "Clocks", place, "Logical clocks", text, 1.0),))
-    assert bool(quoting(check, LIKELY)[0].answer(asked, Stop()).short_answer) == has_line
+    assert bool(quoting(LIKELY)[0].answer(asked, Stop()).short_answer) == has_line
 
 
-def short_answer(check: Check, asked: str, text: str, span: Span, draft: str) -> str:
+def short_answer(asked: str, text: str, span: Span, draft: str) -> str:
     scripted = Scripted({draft: SURE})
     scripted.find = lambda *_: span  # type: ignore[method-assign]
-    return ShortAnswers(scripted, scripted, check).write(Basis(asked, "", text, False, 0.99, 4.0), Stop())
+    return ShortAnswers(scripted, scripted).write(Basis(asked, "", text, False, 0.99), Stop())
 
 
 @pytest.mark.parametrize("written", ["Yes", "No"])
@@ -101,125 +82,81 @@ def short_answer(check: Check, asked: str, text: str, span: Span, draft: str) ->
         (0.0, "The lock is held tight."),
     ],
 )
-def test_the_answer_finder_decides_on_yes_or_no(check: Check, written: str, yes: float, answer: str) -> None:
+def test_the_answer_finder_decides_on_yes_or_no(written: str, yes: float, answer: str) -> None:
     text, span = "Meanwhile the lock is held tight.", Span(10, 32, 8.0, yes=yes)
-    assert (
-        short_answer(check, "Is the lock held?", text, span, f"{written}, the lock is held tight.") == answer
-    )
+    assert short_answer("Is the lock held?", text, span, f"{written}, the lock is held tight.") == answer
 
 
 @pytest.mark.parametrize("yes", [5.0, -5.0])
-def test_a_yes_or_no_that_the_quote_does_not_support_is_left_out(check: Check, yes: float) -> None:
+def test_a_yes_or_no_that_the_quote_does_not_support_is_left_out(yes: float) -> None:
     text, span = "The final is cumulative.", Span(13, 23, 8.0, yes=yes)
-    shown = short_answer(check, "Is the final comprehensive?", text, span, "No, it is cumulative.")
+    shown = short_answer("Is the final comprehensive?", text, span, "No, it is cumulative.")
     assert shown == "It is cumulative."
 
 
-def test_a_draft_that_drops_a_condition_is_completed(check: Check) -> None:
+def test_a_draft_that_drops_a_condition_is_completed() -> None:
     text = "A leader may delete entries if every follower has stored them."
     span = Span(text.index("delete"), len(text) - 1, 8.0)
-    shown = short_answer(check, "What may a leader do?", text, span, "It may delete entries.")
+    shown = short_answer("What may a leader do?", text, span, "It may delete entries.")
     assert shown == "It may delete entries if every follower has stored them."
 
 
-def test_a_draft_with_foreign_words_is_not_shown(check: Check) -> None:
+@pytest.mark.parametrize("draft", ["Writers.", "Readers block.", "Readers, readers do not block writers."])
+def test_a_draft_that_departs_from_the_marked_words_is_not_shown(draft: str) -> None:
+    text = "With versions, readers do not block writers."
+    assert short_answer("What do versions achieve?", text, Span(15, 43, 8.0), draft) == ""
+
+
+@pytest.mark.parametrize(("marked", "line"), [("an open door", "An open door."), ("a closed door", "")])
+def test_of_two_contrasting_clauses_only_the_asked_one_gives_a_line(marked: str, line: str) -> None:
+    text = "A green lamp means an open door; any other lamp means a closed door."
+    span = Span(text.index(marked), text.index(marked) + len(marked), 8.0)
+    assert short_answer("What does a green lamp show?", text, span, f"{marked.capitalize()}.") == line
+
+
+def test_a_draft_with_foreign_words_is_not_shown() -> None:
     text, span = "It is held by the leader.", Span(14, 24, 12.0)
-    assert short_answer(check, "Who holds it?", text, span, "The leader.") == "The leader."
-    assert short_answer(check, "Who holds it?", text, span, "Obviously not Mallory.") == ""
-
-
-@pytest.mark.parametrize(("gap", "is_chosen"), [(1.0, True), (FINDER_GAP_MAX + 1.0, False)])
-def test_the_answer_finder_chooses_among_close_sentences(check: Check, gap: float, is_chosen: bool) -> None:
-    """Both have the form of a definition, so only the reranker's gap separates them."""
-    first, second = "A Lamport clock is a famous idea.", f"A Lamport clock is {ANSWER}."
-    reranker = FixedScores({first: Relevance(IN_DOUBT), second: Relevance(IN_DOUBT - gap)})
-    pipeline = Pipeline(reranker, weighted(0.3, unit=1.0, found=0.5))
-    question = Question(QUESTION.query, tuple(Passage("", "", "", "", text, 1.0) for text in (first, second)))
-    assert pipeline.answer(question, Stop()).text == first
-    scripted = Scripted(UNLIKELY)
-    pipeline.short_answers = ShortAnswers(scripted, scripted, check)
-    best = pipeline.results(question, Stop())[0].ranking[0]
-    assert best.is_sure == is_chosen
-    assert best.candidate.unit.text == (second if is_chosen else first)
-
-
-def test_a_sentence_that_the_answer_finder_prefers_can_correct_the_question(check: Check) -> None:
-    first, second = "A Lamport clock is famous.", f"A Lamport clock is not {ANSWER}."
-    reranker = FixedScores({first: Relevance(11.0, -10.0), second: Relevance(8.0, 10.0)})
-    pipeline = Pipeline(reranker, weighted(1.0, contradiction=2.0, unit=1.0, found=0.5))
-    scripted = Scripted(UNLIKELY)
-    pipeline.short_answers = ShortAnswers(scripted, scripted, check)
-    question = Question(QUESTION.query, tuple(Passage("", "", "", "", text, 1.0) for text in (first, second)))
-    answer = pipeline.answer(question, Stop())
-    assert (answer.study, [each.text for each in answer.quotes]) == (Study.BELIEF, [second])
+    assert short_answer("Who holds it?", text, span, "The leader.") == "The leader."
+    assert short_answer("Who holds it?", text, span, "Obviously not Mallory.") == ""
 
 
 @pytest.mark.parametrize(("mark", "slots"), [("", 1), (DOUBTFUL, 0)])
-def test_a_doubtful_formula_gets_no_short_answer(check: Check, mark: str, slots: int) -> None:
+def test_a_doubtful_formula_gets_no_short_answer(mark: str, slots: int) -> None:
     text = f"A Lamport clock is {mark}{ANSWER}."
-    pipeline = Pipeline(FixedScores({text: Relevance(11.0, 10.0)}), weighted(unit=1.0, found=0.5))
+    pipeline = Pipeline(FixedScores({text: Relevance(11.0)}))
     scripted = Scripted(UNLIKELY)
-    pipeline.short_answers = ShortAnswers(scripted, scripted, check)
+    pipeline.short_answers = ShortAnswers(scripted, scripted)
     question = Question(QUESTION.query, (Passage("", "", "", "", text, 1.0),))
-    answer = pipeline.reply(question, pipeline.results(question, Stop()))
+    asking = pipeline.asking(Stop())
+    answer = asking.reply(question, asking.results(question))
     assert (answer.text, len(answer.slots)) == (text, slots)
 
 
-async def test_a_draft_that_would_miss_the_deadline_is_omitted(
-    check: Check, monkeypatch: pytest.MonkeyPatch
-) -> None:
+async def test_a_draft_that_would_miss_the_deadline_is_omitted(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("tutor.service.server.DEADLINE_SECONDS_MAX", 1.5)
-    async with serving(quoting(check, None)[0]) as (stub, _):
+    async with serving(quoting(None)[0]) as (stub, _):
         answer = await stub.GetLLMAnswer(request(QUESTION.query), timeout=60)
     assert (answer.mode, answer.short_answer, list(answer.slots)) == (tutor_pb2.ANSWER_MODE_QUOTED, "", [])
 
 
-@pytest.mark.parametrize("corrects", [True, False])
-def test_the_answer_finder_confirms_corrections(check: Check, corrects: bool) -> None:
-    passage = Passage("", "", "", "", f"A Lamport clock is {ANSWER}.", 1.0)
-    pipeline = Pipeline(
-        FixedScores({ANSWER: Relevance(9.0, 2.0)}), weighted(1.0, contradiction=2.5, unit=1.0)
-    )
-    question = Question(QUESTION.query, (passage,))
-    assert pipeline.answer(question, Stop()).study is None, "the reranker alone is not sure enough"
-    scripted = Scripted(UNLIKELY)
-    scripted.find = lambda *_: Span(0, 1, 0.0, 1.0 if corrects else -1.0)  # type: ignore[method-assign]
-    pipeline.short_answers = ShortAnswers(scripted, scripted, check)
-    assert (pipeline.answer(question, Stop()).study is Study.BELIEF) == corrects
-
-
 @pytest.mark.parametrize(("found", "mode"), [(-10.0, Mode.ABSTAINED), (10.0, Mode.QUOTED)])
-def test_a_sentence_in_which_nothing_is_found_is_no_sure_answer(
-    check: Check, found: float, mode: Mode
-) -> None:
-    pipeline = Pipeline(FixedScores({ANSWER: Relevance(IN_DOUBT)}), weighted(0.3, unit=1.0, found=1.0))
+def test_a_sentence_in_which_nothing_is_found_is_no_sure_answer(found: float, mode: Mode) -> None:
+    pipeline = Pipeline(FixedScores({ANSWER: Relevance(9.0)}))
     question = Question(QUESTION.query, (Passage("", "", "", "", f"A Lamport clock is {ANSWER}.", 1.0),))
     assert pipeline.answer(question, Stop()).mode is Mode.QUOTED
     scripted = Scripted(UNLIKELY, found)
-    pipeline.short_answers = ShortAnswers(scripted, scripted, check)
+    pipeline.short_answers = ShortAnswers(scripted, scripted)
     assert pipeline.answer(question, Stop()).mode is mode
 
 
-@pytest.mark.parametrize(("odds", "is_read"), [(9.0, False), (IN_DOUBT, True), (0.5, True), (0.0, False)])
-def test_the_answer_finder_reads_neither_a_clear_answer_nor_a_hopeless_one(
-    check: Check, odds: float, is_read: bool
-) -> None:
-    pipeline = Pipeline(FixedScores({ANSWER: Relevance(odds)}), weighted(0.3, unit=1.0))
-    scripted = Scripted(UNLIKELY)
-    pipeline.short_answers = ShortAnswers(scripted, scripted, check)
-    assert ("found" in pipeline.results(QUESTION, Stop())[0].ranking[0].candidate.features) == is_read
-
-
 @pytest.mark.parametrize("before", ["", "Who handles client requests? "])
-async def test_another_server_writes_the_same_short_answers_after_the_quotes(
-    check: Check, before: str
-) -> None:
+async def test_another_server_writes_the_same_short_answers_after_the_quotes(before: str) -> None:
     asked = request(before + QUESTION.query)
-    async with serving(quoting(check, LIKELY)[0]) as (stub, _):
+    async with serving(quoting(LIKELY)[0]) as (stub, _):
         whole = await stub.GetLLMAnswer(asked)
         asked.quotes_first = True
         quotes = await stub.GetLLMAnswer(asked)
-    async with serving(quoting(check, LIKELY)[0]) as (stub, _):
+    async with serving(quoting(LIKELY)[0]) as (stub, _):
         bases = [slot.basis for slot in quotes.slots]
         written = await stub.WriteShortAnswers(tutor_pb2.WriteShortAnswersRequest(bases=bases))
     at, short = quotes.slots[-1].offset, written.short_answers[-1]
@@ -227,22 +164,22 @@ async def test_another_server_writes_the_same_short_answers_after_the_quotes(
     assert (short, whole.sources, list(whole.slots)) == (f"It is {ANSWER}.", quotes.sources, [])
 
 
-def test_hints_have_no_short_answer(check: Check) -> None:
-    pipeline, _ = quoting(check, LIKELY)
+def test_hints_have_no_short_answer() -> None:
+    pipeline, _ = quoting(LIKELY)
     answer = pipeline.answer(Question(QUESTION.query, COURSE, Policy.HINT), Stop())
     assert (answer.mode, answer.short_answer) == (Mode.HINT, "")
 
 
-def test_passages_that_may_help_have_no_short_answer(check: Check) -> None:
-    pipeline, scripted = Pipeline(WordBackend(), weighted(1.0, coverage=6.0)), Scripted(LIKELY)
-    pipeline.short_answers = ShortAnswers(scripted, scripted, check)
+def test_passages_that_may_help_have_no_short_answer() -> None:
+    pipeline, scripted = Pipeline(FixedScores({ANSWER: Relevance(-1.0)})), Scripted(LIKELY)
+    pipeline.short_answers = ShortAnswers(scripted, scripted)
     answer = pipeline.answer(QUESTION, Stop())
     assert (answer.mode, bool(answer.quotes), answer.short_answer) == (Mode.ABSTAINED, True, "")
 
 
-def test_each_part_of_a_reply_has_its_own_short_answer(check: Check) -> None:
+def test_each_part_of_a_reply_has_its_own_short_answer() -> None:
     message = replace(QUESTION, query=f"Who handles client requests? {QUESTION.query}")
-    answer = quoting(check, LIKELY)[0].answer(message, Stop())
+    answer = quoting(LIKELY)[0].answer(message, Stop())
     assert [part.short_answer for part in answer.parts] == ["", f"It is {ANSWER}."]
     assert (answer.short_answer, answer.writer) == ("", "scripted")
     assert answer.text.endswith(f"{QUESTION.query}\n\nIt is {ANSWER}.\n\n{answer.quotes[-1].text}")
@@ -326,10 +263,6 @@ def test_finds_the_same_words_as_transformers(prepared_finder: Path, tiny_finder
     ]
     score = sum(np.logaddexp.reduce([each[at] for at in given]) - each[0] for each in (starts, ends))
     assert found.score == pytest.approx(score, abs=0.2)
-    spans = {(at, to): np.exp(starts[at] + ends[to]) for at in given for to in given if at <= to}
-    inside = [sum(weight for (at, to), weight in spans.items() if at <= each <= to) for each in given]
-    expected = [each / sum(spans.values()) for each in inside]
-    assert [token.probability for token in found.tokens] == pytest.approx(expected, abs=0.05)
     best = max(
         starts[first] + ends[last]
         for first in given
@@ -345,8 +278,8 @@ def test_finds_the_same_words_as_transformers(prepared_finder: Path, tiny_finder
     assert finder.find(QUESTION.query, EVIDENCE, start) is not found, "the question was forgotten"
 
 
-async def test_reports_the_writer_and_scores_texts(check: Check) -> None:
-    pipeline, _ = quoting(check, LIKELY)
+async def test_reports_the_writer_and_scores_texts() -> None:
+    pipeline, _ = quoting(LIKELY)
     async with serving(pipeline) as (stub, _):
         status = await stub.GetTutorStatus(tutor_pb2.GetTutorStatusRequest())
         answer = await stub.GetLLMAnswer(request(QUESTION.query))
@@ -356,16 +289,16 @@ async def test_reports_the_writer_and_scores_texts(check: Check) -> None:
     assert list(scored.log_likelihoods) == [-9.0, -15.0]
 
 
-def test_gpt2_does_not_run_if_even_a_flawless_draft_would_be_rejected(check: Check) -> None:
+def test_gpt2_does_not_run_if_the_answer_finder_finds_nothing() -> None:
     for found, runs in ((10.0, True), (-10.0, False)):
         scripted = Scripted(LIKELY, found)
-        basis = Basis(QUESTION.query, "", EVIDENCE, False, 0.8, 4.0)
-        ShortAnswers(scripted, scripted, check).write(basis, Stop())
+        basis = Basis(QUESTION.query, "", EVIDENCE, False, 0.8)
+        ShortAnswers(scripted, scripted).write(basis, Stop())
         assert bool(scripted.evidence) == runs
 
 
-def test_a_draft_that_has_begun_to_copy_is_completed_from_the_quote(check: Check) -> None:
+def test_a_draft_that_has_begun_to_copy_is_completed_from_the_quote() -> None:
     marked = EVIDENCE.replace(ANSWER, f"« {ANSWER} »")
     assert [has_begun_to_copy(each, marked) for each in ("It is a counter", "It is a counter that")] == [0, 1]
-    pipeline, _ = quoting(check, {"It is a counter that": SURE})
+    pipeline, _ = quoting({"It is a counter that": SURE})
     assert pipeline.answer(QUESTION, Stop()).short_answer == f"It is {ANSWER} without a physical clock."

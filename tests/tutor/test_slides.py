@@ -5,8 +5,8 @@ import pytest
 from tests.solo.real_tutor import pipeline_of_words
 from tests.tutor.conftest import marks
 from tutor.cancellation import Stop
-from tutor.forms import introduces
 from tutor.question_type import term_asked
+from tutor.study.definitions import introduces
 from tutor.types import Answer, Passage, Place, Question, Step, Study, Turn
 
 
@@ -88,10 +88,10 @@ BETWEEN = "Why we need it", "- Counts of two ponds cannot be compared without it
 WORKED = "- Imagine that ten birds stand in the reeds\n- Ann sees seven of them"
 
 
-@pytest.mark.parametrize("title", ["A simple sighting example", "Examples"])
-def test_the_example_is_a_later_slide_with_that_title_and_not_the_slide_of_the_answer(title: str) -> None:
+@pytest.mark.parametrize(("title", "quoted"), [("A simple sighting example", {2}), ("Examples", set())])
+def test_the_example_is_a_later_slide_that_names_the_subject(title: str, quoted: set[int]) -> None:
     shown = answer("example", RATE, BETWEEN, (title, WORKED), after="What is the sighting rate?")
-    assert {each.passage for each in shown.quotes} == {2}
+    assert {each.passage for each in shown.quotes} == quoted
 
 
 def test_an_example_before_the_answer_needs_a_word_of_the_subject() -> None:

@@ -19,7 +19,7 @@ from protos.shared.text_caches import text_cache
 from tutor.backends.base import ModelUnusable, usable_threads
 from tutor.backends.encoder_weights import Matrix, adapter_changes, load_tokenizer, write_encoder
 from tutor.backends.hub import TOKENIZER, WEIGHTS, HubModel
-from tutor.drafting import Span, Token
+from tutor.drafting import Span
 
 NAME = "deepset/roberta-base-squad2"
 ANSWER_TOKENS_MAX = 60
@@ -51,7 +51,7 @@ class AnswerFinder:
         except Exception as error:  # the tokenizer raises plain Exception for a damaged file
             raise ModelUnusable(f"cannot load the answer finder from {folder}: {error}") from error
         self.find = text_cache(RESULTS_KEPT)(self._find)
-        """The same quote is read for the correction, the order and the short answer."""
+        """The same quote is read for the decision and the short answer."""
 
     def _find(self, question: str, text: str, start: int = 0) -> Span | None:
         """The part of `text`, from character `start` on, that most likely answers; None if that is empty."""
@@ -76,17 +76,7 @@ class AnswerFinder:
         (begin, _), (_, stop) = offsets[skipped + int(at)], offsets[skipped + int(to)]
         # All tokens count, because the borders of a long answer are uncertain.
         score = sum(np.logaddexp.reduce(each[first:last]) - each[0] for each in (starts, ends))
-        inside = zip(offsets[skipped:], _inside_probabilities(scores), strict=True)
-        tokens = tuple(Token(*offset, probability) for offset, probability in inside)
-        return Span(begin, stop, float(score), float(contradicts[0]), float(yes[0]), tokens)
-
-
-def _inside_probabilities(scores: Matrix) -> list[float]:
-    """For each token, the probability that it is part of the answer. `scores`: by first and last token."""
-    spans = np.exp(scores - scores.max())
-    spans /= spans.sum()
-    started, ended = spans.sum(1).cumsum(), spans.sum(0).cumsum() - spans.sum(0)
-    return [float(each) for each in np.clip(started - ended, 0.0, 1.0)]
+        return Span(begin, stop, float(score), float(contradicts[0]), float(yes[0]))
 
 
 def convert(adapter: Path | None, base: Path, out: Path) -> None:

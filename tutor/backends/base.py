@@ -35,6 +35,10 @@ class Relevance(NamedTuple):
     """The log odds that it answers, if it is a whole paragraph. Not every reranker has this output."""
 
     @property
+    def either(self) -> float:
+        return max(self.answers, self.contradicts)
+
+    @property
     def of_paragraph(self) -> float:
         return self.answers if self.explains is None else self.explains
 

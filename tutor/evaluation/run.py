@@ -40,7 +40,6 @@ from tutor.evaluation.systems import (
 )
 from tutor.index import Index
 from tutor.pipeline import Pipeline
-from tutor.ranking import CALIBRATION_FILE, load_calibration
 from tutor.service.loading import (
     WRITER,
     add_multilingual,
@@ -161,7 +160,7 @@ def evaluate(
     the tutor's replies. `alone`: no question has a conversation. Uses the models from the hub if they are
     downloaded.
 
-    Raises CourseUnreadable, QuestionsUnreadable, ModelUnusable, CalibrationUnreadable, ServerNotReady and
+    Raises CourseUnreadable, QuestionsUnreadable, ModelUnusable, ServerNotReady and
     OSError.
     """
     name = folder.resolve().name
@@ -196,12 +195,11 @@ def evaluate(
 
 
 def load_tutor(model: str | None, weights: Path) -> Pipeline:
-    """Loads the tutor, with the models from the hub if they are downloaded. Raises ModelUnusable and
-    CalibrationUnreadable."""
+    """Loads the tutor, with the models from the hub if they are downloaded. Raises ModelUnusable."""
     tutor = load_pipeline(model, weights, Mode.QUOTED)
     if all(each.is_prepared() for each in hub_models(weights)):
         tutor.index = load_index(weights)
-        add_multilingual(tutor, tutor.index, weights)
+        add_multilingual(tutor, tutor.index)
         tutor.short_answers = tutor.short_answers or load_short_answers(weights / WRITER)
     else:
         print("tutor: measured without the models from the hub; `tutor fetch` gets them", file=sys.stderr)
@@ -303,7 +301,7 @@ def _baseline(name: str, course: Course, model: str | None, weights: Path) -> Sy
         case "two-stage":
             return TwoStageBaseline()
         case "words":
-            return PipelineSystem(name, Pipeline(None, load_calibration(weights / CALIBRATION_FILE)))
+            return PipelineSystem(name, Pipeline(None))
     return PipelineSystem(name, _free_pipeline(model, weights))
 
 

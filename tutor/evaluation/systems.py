@@ -26,7 +26,7 @@ from tutor.errors import SetupError
 from tutor.index import Index
 from tutor.keywords import Bm25, terms
 from tutor.pipeline import Pipeline, Text
-from tutor.selection import SUGGESTIONS_MAX
+from tutor.ranking import RELATED_MAX
 from tutor.types import Answer, Mode, Passage, Question, Quote, Study
 from tutor.units import Unit, under_heading, units, windows
 
@@ -115,11 +115,14 @@ class PipelineSystem:
         if self.pipeline.generates(question):
             parts = self.pipeline.stream(question, Stop())
         else:
-            results = self.pipeline.results(question, Stop())
-            whole = self.pipeline.complete(self.pipeline.reply(question, results), Stop())
+            asking = self.pipeline.asking(Stop())
+            results = asking.results(question)
+            whole = self.pipeline.complete(asking.reply(question, results), Stop())
             parts = iter((Text(whole.text), whole))
-            candidates = (each.candidate for each in results[0].ranking)
-            ranked = [RankedSentence(each.unit.text, question.passages[each.passage]) for each in candidates]
+            for each in results[0].ranking:
+                best = [(each.highlight.passage, each.highlight.unit)] if each.highlight else []
+                placed = dict.fromkeys((at, unit.text) for at, unit in (*best, *each.paragraph.units))
+                ranked += [RankedSentence(text, question.passages[at]) for at, text in placed]
         text_seconds = []
         for part in parts:
             if isinstance(part, Text):
@@ -167,7 +170,7 @@ class Bm25Baseline:
     def respond(self, question: Question) -> Response:
         started, asked = time.perf_counter(), terms(question.query)
         scores = self._by_unit.scores(asked)
-        shown = _best_first(self._windows, self._by_window.scores(asked))[:SUGGESTIONS_MAX]
+        shown = _best_first(self._windows, self._by_window.scores(asked))[:RELATED_MAX]
         return _response(_best_first(self._units, scores), max(scores, default=0.0), started, shown)
 
 
@@ -196,7 +199,7 @@ class UntunedBaseline:
         for passage, window in ranked:
             start, end = window.units[0].start, window.units[-1].end
             wholes.append((passage, replace(window.units[0], end=end, text=passage.text[start:end])))
-        shown = [Excerpt(passage.heading, window.text) for passage, window in ranked[:SUGGESTIONS_MAX]]
+        shown = [Excerpt(passage.heading, window.text) for passage, window in ranked[:RELATED_MAX]]
         return _response(wholes, max(scores, default=0.0), started, shown)
 
 

@@ -12,7 +12,6 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from protos.shared.logs import Logger
-from tutor import reading
 from tutor.backends import answer_finder, embedder, multilingual
 from tutor.backends.answer_finder import AnswerFinder
 from tutor.backends.base import (
@@ -30,19 +29,11 @@ from tutor.backends.gpt2_weights import ADAPTER, gpt2
 from tutor.backends.hub import HubModel, HubUnreachable
 from tutor.backends.refusals import KEY_VARIABLE
 from tutor.cancellation import Stop, Stopped
-from tutor.draft_check import CHECK_FILE, load_check
 from tutor.explaining import ExplainingPipeline
 from tutor.generative import FreePipeline, GenerativePipeline
 from tutor.index import Index
 from tutor.pipeline import Pipeline
-from tutor.ranking import (
-    CALIBRATION_FILE,
-    MULTILINGUAL_CALIBRATION_FILE,
-    Calibration,
-    CalibrationUnreadable,
-    Ranker,
-    load_calibration,
-)
+from tutor.ranking import Ranker
 from tutor.short_answer import ShortAnswers
 from tutor.types import Mode, Passage, Question
 
@@ -67,32 +58,19 @@ log = Logger(__name__)
 def load_pipeline(model: str | None, weights: Path, mode: Mode) -> Pipeline:
     """Loads the models and answers a test question. Too slow for the event loop.
 
-    `model`: a folder written by `tutor tune` to replace the reranker in `weights`, or the folder or hub name
-    of a GPT-2 to replace the writer. Raises ModelUnusable and CalibrationUnreadable.
+    `model`: the folder of a tuned reranker to replace the reranker in `weights`, or the folder or hub name
+    of a GPT-2 to replace the writer. Raises ModelUnusable.
     """
     if mode is Mode.FREE:
         free = load_writer(model) if model else load_default_writer(weights / WRITER)
-        return FreePipeline(free, load_calibration(weights / CALIBRATION_FILE))
+        return FreePipeline(free)
     writer = None if model is None or is_cross_encoder(model) else load_writer(model)
     reranker = weights / READER if writer or model is None else Path(model)
-    pipeline = Pipeline(CrossEncoder(reranker), _calibration_for(reranker, weights))
-    fitted = (folder / reading.WEIGHTS_FILE for folder in (reranker, weights))
-    pipeline.paragraph_weights = next((reading.load_weights(each) for each in fitted if each.exists()), None)
+    pipeline = Pipeline(CrossEncoder(reranker))
     if writer:
         pipeline.short_answers = load_short_answers(weights / WRITER, writer)
     pipeline.answer(_WARM_UP, Stop())
     return pipeline
-
-
-def _calibration_for(reranker: Path, weights: Path) -> Calibration:
-    """The reranker's own if it has one, otherwise that in `weights`. Raises CalibrationUnreadable."""
-    own = reranker / CALIBRATION_FILE
-    if own.exists():
-        try:
-            return load_calibration(own)
-        except CalibrationUnreadable as error:  # as those of version 0.2.0 and before
-            log.warning("the default calibration is used: run `calibrate --model` again", why=str(error))
-    return load_calibration(weights / CALIBRATION_FILE)
 
 
 def embedding_model(weights: Path) -> HubModel:
@@ -109,12 +87,11 @@ def load_multilingual_models() -> tuple[Embedder, CrossEncoder]:
     return multilingual.load(*map(download, multilingual.MODELS))
 
 
-def add_multilingual(pipeline: Pipeline, index: Index, weights: Path) -> None:
-    """Raises ModelUnusable and CalibrationUnreadable."""
-    calibration = load_calibration(weights / MULTILINGUAL_CALIBRATION_FILE)
+def add_multilingual(pipeline: Pipeline, index: Index) -> None:
+    """Raises ModelUnusable."""
     embedding, reranker = load_multilingual_models()
     index.add_multilingual(embedding)
-    pipeline.multilingual = Ranker(reranker, calibration)  # last, because it ends the reuse of answers
+    pipeline.multilingual = Ranker(reranker, is_english=False)  # last: it ends the reuse of answers
 
 
 def load_default_writer(folder: Path) -> Writer:
@@ -128,9 +105,8 @@ def load_finder(folder: Path) -> AnswerFinder:
 
 
 def load_short_answers(folder: Path, writer: Writer | None = None) -> ShortAnswers:
-    """Downloads the models if necessary. Raises ModelUnusable and CalibrationUnreadable."""
-    check = load_check(folder / CHECK_FILE)
-    return ShortAnswers(load_finder(folder), writer or load_default_writer(folder), check)
+    """Downloads the models if necessary. Raises ModelUnusable."""
+    return ShortAnswers(load_finder(folder), writer or load_default_writer(folder))
 
 
 def hub_models(weights: Path, *, writes: bool = True) -> Sequence[HubModel]:
@@ -163,19 +139,19 @@ def download(model: HubModel) -> Path:
 
 
 def load_remote(
-    base_url: str, model: str, generation: Generation, weights: Path, stop: Stop, *, explains: bool
+    base_url: str, model: str, generation: Generation, stop: Stop, *, explains: bool
 ) -> GenerativePipeline:
     """Waits until the model server answers a test question, and logs why it does not. Too slow for the event
     loop.
 
-    The API key comes from the environment. Raises ServerUnusable, CalibrationUnreadable and Stopped.
+    The API key comes from the environment. Raises ServerUnusable and Stopped.
     """
     from tutor.backends.openai import OpenAIBackend  # noqa: PLC0415  (imports an HTTP client)
 
     key = os.environ.get(KEY_VARIABLE, "")
     backend = OpenAIBackend(base_url, model, key, generation, closing=stop)
     kind = ExplainingPipeline if explains else GenerativePipeline
-    pipeline = kind(backend, load_calibration(weights / CALIBRATION_FILE))
+    pipeline = kind(backend)
     log.info("waiting for the model server to answer a test question", server=base_url, model=model)
     logged, pause = "", SERVER_PAUSE_SECONDS
     while True:
@@ -238,7 +214,7 @@ class HubLoader:
                     pause = min(2 * pause, DOWNLOAD_RETRY_SECONDS_MAX)
         except Stopped:
             return
-        except (ModelUnusable, CalibrationUnreadable, OSError, RuntimeError) as error:
+        except (ModelUnusable, OSError, RuntimeError) as error:
             self.state = WriterState.FAILED
             log.error("a model cannot be loaded", why=str(error))
             return
@@ -258,9 +234,9 @@ class HubLoader:
                 log.error("no search by meaning", why=str(error))
         if pipeline.index and pipeline.multilingual is None and missing == english:
             try:
-                add_multilingual(pipeline, pipeline.index, self._weights)
+                add_multilingual(pipeline, pipeline.index)
                 log.info("other languages", models=[each.name for each in multilingual.MODELS])
-            except (ModelUnusable, CalibrationUnreadable) as error:
+            except ModelUnusable as error:
                 log.error("no other languages", why=str(error))
         if self.writes and pipeline.short_answers is None and english in ([], [self._models[0]]):
             pipeline.short_answers = load_short_answers(self._weights / WRITER)

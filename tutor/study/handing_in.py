@@ -7,20 +7,15 @@ the meaning of every plain question. A course that teaches uploads or files keep
 import re
 from collections.abc import Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from documents.language.languages import is_english
 from tutor.answer import render
-from tutor.cancellation import Stop
-from tutor.features import are_about_rules
+from tutor.asking import Asking
 from tutor.index import Index
+from tutor.paragraphs import is_of_material
 from tutor.selection import Selection, section_of
-from tutor.study.paragraphs import is_of_material
 from tutor.types import Answer, Passage, Question, Study
-from tutor.wording import as_one_query
-
-if TYPE_CHECKING:
-    from tutor.pipeline import Pipeline
+from tutor.wording import are_about_rules
 
 TROUBLE = (
     "I cannot upload my homework, the site gives an error.",
@@ -48,12 +43,11 @@ _ON_WORK = re.compile(
 _IN_GERMAN = re.compile(r"abgabe|abge(?:ge)?ben|einreich|verspät", re.IGNORECASE)
 
 
-def handing_in_reply(pipeline: Pipeline, question: Question, stop: Stop) -> Answer:
-    """Raises Stopped."""
+def handing_in_reply(asking: Asking, question: Question) -> Answer:
     passages = question.own_passages
     numbers = _on_handing_in(passages)
     asked = Question(question.query, tuple(passages[at] for at in numbers), question.policy)
-    answer = pipeline.reply(asked, pipeline.results(asked, stop))
+    answer = asking.reply(asked, asking.results(asked))
     quotes = tuple(replace(each, passage=numbers[each.passage]) for each in answer.quotes)
     return replace(answer, quotes=quotes, study=None if quotes else Study.HANDING_IN)
 
@@ -80,7 +74,8 @@ def without_notes(
     windows = index.similarities(message, list(notes.values())).windows
     if notes and trouble <= max(windows.values(), default=1.0):  # notes that are not indexed yet may answer
         return None
-    answer = render(question, as_one_query(message), Selection(kept, 0.0, is_sure=False))
+    around = tuple(span for each in found for span in each.around if span.passage not in notes)
+    answer = render(question, Selection(kept, 0.0, is_sure=False, around=around))
     return replace(answer, study=None if kept else Study.HANDING_IN, continues=continues)
 
 

@@ -1,33 +1,38 @@
 """Selects what the course teaches for a task or a student's own result, and what it says about an exam."""
 
+import math
 import re
-from collections.abc import Sequence
+from collections.abc import Sequence, Set
 from dataclasses import replace
 
-from tutor.conversation import Conversation
+from tutor.asking import Asking
 from tutor.examples import EXAMPLE_HEADING
-from tutor.exercises import is_exercise_heading
-from tutor.index import Index
 from tutor.keywords import terms
-from tutor.sections import closest_sections
+from tutor.paragraphs import Paragraph, Section, taught_paragraphs
+from tutor.ranking import Ranked
 from tutor.selection import Span, spans_of
-from tutor.study.paragraphs import Paragraph, Read, fits, paragraphs_in, reranked
 from tutor.types import Passage
-from tutor.units import units
+from tutor.units import Unit, units
+from tutor.wording import RULE_TERMS, Query, brings_own_problem
 
-FIT_MIN = 0.55
-"""A paragraph that fits less by meaning and words is not shown."""
-GAP_MAX, EXAMPLE_GAP_MAX = 0.2, 0.5
-"""A further section is shown if its value is at most so far behind the best."""
+SIMILARITY_MIN = 0.42
+"""The reranker has learnt questions, and rejects the method for many tasks. So this similarity is enough."""
+SHARED_TERMS_MIN = 2
+"""The same without the index."""
+GAP_MAX, EXAMPLE_GAP_MAX = 3.0, 8.0
+"""A further section is shown if its score is at most so far behind the best."""
 SECTIONS_MAX = 2
-READ_WORDS_MAX = 40
-CLOSENESS_WEIGHT, FORMULA_WEIGHT, ASIDE_WEIGHT = 0.3, 0.15, 0.1
+READ_WORDS_MAX = 60
 EXAM_SENTENCES_MAX = 3
 
-_NUMBER = re.compile(r"(?<![\w.])[-−]?\d[\d.,]*")
-_RESULT = re.compile(r"(?<![\w.,])(?!10+\b(?![.,]\d))\d[\d.,]*\d|[=≈] ?[-−]?[2-9](?=[.,]?(?:\s|$))")
-"""Formulas have single digits and powers of ten too."""
-_FORMULA = re.compile(r"[\w)] ?= ?\W?\w|[\w)] [−+*/×·] [\w(]")
+_NUMBER = re.compile(r"(?<![\w.^])\d[\d.,]*(?<![.,])")
+_IN_FORMULA = re.compile(r"(?<=[−+*/×·^(-]) ?(?:\d|10+)\b(?![.,]\d)|\b(?:\d|10+)(?= ?[−+*/×·^(-]|[a-zα-ω])")
+"""A single digit or a power of ten beside an operator. Other numbers are results."""
+_OWN_RESULT = re.compile(
+    r"(?:^|[.,;:] |\b(?:but|so|and|why did|why do) )(?:i (?:got|get|calculated|computed|keep getting)"
+    r"|my (?:result|answer) (?:is|was))(?: [a-z]+){0,3} [-−$]?\d(?![\d.,]* ?(?:points?|out of|/|error))",
+    re.IGNORECASE,
+)
 EXAM = re.compile(r"\b(?:exam(?:ination)?s?|mid-?terms?|quiz(?:zes)?|klausur\w*|prüfung\w*)\b", re.IGNORECASE)
 _SCOPE = re.compile(
     r"\b(?:cover\w*|includ\w+|consists?|cumulative|comprehensive|based on|topics?|material|chapters?"
@@ -38,74 +43,65 @@ _SCOPE = re.compile(
 
 
 def select_method(
-    text: str,
-    passages: Sequence[Passage],
-    index: Index | None,
-    conversation: Conversation | None = None,
-    read: Read | None = None,
-    *,
-    among: Sequence[Paragraph] | None = None,
+    asking: Asking, text: str, passages: Sequence[Passage], among: Sequence[Paragraph] | None = None
 ) -> tuple[Span, ...]:
-    """Returns the best paragraph of the closest sections, and the closest worked example. The numbers in the
-    text are the student's own, so they only show that a formula is needed."""
-    subject, numbers = _NUMBER.subn("", text)
-    paragraphs = paragraphs_in(passages) if among is None else among
-    of_section = {each.numbers: score for each, score in closest_sections(subject, passages, index)}
-    scored = []
-    for each, fit in zip(paragraphs, fits(subject, paragraphs, passages, index), strict=True):
-        near = CLOSENESS_WEIGHT * conversation.closeness(*each.units[0]) if conversation else 0.0
-        formula = FORMULA_WEIGHT * bool(numbers and _FORMULA.search(each.text))
-        if fit + near > (FIT_MIN if index else 0.0):
-            aside = ASIDE_WEIGHT * (is_exercise_heading(each.section.heading) + each.text.endswith("?"))
-            scored.append((fit + of_section[each.section.numbers] + near + formula - aside, each))
-    scored = reranked(_beginning(subject), scored, read)
-    top = max(
-        (value for value, each in scored if not EXAMPLE_HEADING.search(each.section.heading)), default=0.0
-    )
-    best: dict[tuple[int, ...], Paragraph] = {}
-    for value, each in scored:
-        is_example = EXAMPLE_HEADING.search(each.section.heading)
-        if value >= top - (EXAMPLE_GAP_MAX if is_example else GAP_MAX):
-            best.setdefault(each.section.numbers, each)
-    examples = [each.section for each in best.values() if EXAMPLE_HEADING.search(each.section.heading)]
-    shown = [each for each in best.values() if each.section not in examples][:SECTIONS_MAX]
-    if shown and numbers and "=" not in shown[0].text:
-        formulas = [each for each in paragraphs if each.section is shown[0].section and "=" in each.text]
-        shown[:0] = [each for each in formulas[:1] if each is not shown[0]]
-    # An example cannot be understood from its middle.
-    shown += [each for each in paragraphs if each.section in examples[:1]][:2]
+    """Returns the best paragraph of the closest sections, and the closest worked example. The numbers and
+    formulas in the text are the student's own, so they are not searched for."""
+    words = " ".join(re.findall(r"[^\W\d_]{2,}|\ba\b", text)[:READ_WORDS_MAX])
+    paragraphs, asked = taught_paragraphs(passages) if among is None else among, set(terms(words))
+
+    def fits(ranked: Ranked) -> bool:
+        if ranked.is_related or _is_named(ranked.paragraph, asked):
+            return True
+        if asking.index:
+            return ranked.found.similarity >= SIMILARITY_MIN
+        return len(asked.intersection(terms(ranked.paragraph.text))) >= SHARED_TERMS_MIN
+
+    best: dict[Section, Ranked] = {}
+    for each in filter(fits, asking.rank(Query(words, words), passages, among=paragraphs)):
+        best.setdefault(each.paragraph.section, each)
+    examples = [each for each in best.values() if EXAMPLE_HEADING.search(each.paragraph.section.heading)]
+    methods = [each for each in best.values() if each not in examples][:SECTIONS_MAX]
+    top = methods[0].found.score if methods else -math.inf
+    shown = [each.paragraph for each in methods if each.found.score >= top - GAP_MAX]
+    if shown and _NUMBER.search(text) and "=" not in shown[0].text:  # a calculation needs the formula
+        shown += [each for each in paragraphs if each.section == shown[0].section and "=" in each.text][:1]
+    for example in examples[:1]:
+        if example.found.score >= top - EXAMPLE_GAP_MAX:  # it cannot be understood from its middle
+            shown += [each for each in paragraphs if each.section == example.paragraph.section][:2]
     return tuple(span for each in shown for span in each.spans(passages))
 
 
-def select_without_results(
-    text: str, passages: Sequence[Passage], index: Index | None, conversation: Conversation | None
-) -> tuple[Span, ...]:
+def states_own_result(message: str) -> bool:
+    """False for a grade, and for the output of a program."""
+    is_other = brings_own_problem(message) or not RULE_TERMS.isdisjoint(terms(message))
+    return not is_other and _OWN_RESULT.search(message) is not None
+
+
+def select_without_results(asking: Asking, text: str, passages: Sequence[Passage]) -> tuple[Span, ...]:
     """Returns only the method. Beside the student's own result, the number of an example reads as the right
     one. A paragraph that is mostly such numbers does not compete, since it would often win."""
     general = []
-    for each in paragraphs_in(passages):
-        kept = tuple((number, unit) for number, unit in each.units if not _RESULT.search(unit.alone))
+    for each in taught_paragraphs(passages):
+        kept = tuple((number, unit) for number, unit in each.units if not _has_result(unit))
         if 2 * len(kept) > len(each.units) and not EXAMPLE_HEADING.search(each.section.heading):
             general.append(replace(each, units=kept))
-    return select_method(text, passages, index, conversation, among=general) or select_named_section(
-        text, passages, general
-    )
+    return select_method(asking, text, passages, general)
 
 
-def _beginning(text: str) -> str:
-    """The first words without formulas. The reranker has learnt short questions."""
-    return " ".join(re.findall(r"[^\W\d_]{2,}|\ba\b", text)[:READ_WORDS_MAX])
+def _has_result(unit: Unit) -> bool:
+    return _NUMBER.search(_IN_FORMULA.sub("", unit.in_context)) is not None
 
 
-def select_named_section(
-    message: str, passages: Sequence[Passage], among: Sequence[Paragraph] | None = None
-) -> tuple[Span, ...]:
+def select_named_section(message: str, passages: Sequence[Passage]) -> tuple[Span, ...]:
     """Returns the beginning of the section whose whole heading is in the message."""
-    asked = set(terms(message))
-    paragraphs = paragraphs_in(passages) if among is None else among
-    named = (each for each in paragraphs if set() < set(terms(each.section.heading)) <= asked)
+    named = (each for each in taught_paragraphs(passages) if _is_named(each, set(terms(message))))
     best = max(named, key=lambda each: len(each.section.heading), default=None)
     return best.spans(passages) if best else ()
+
+
+def _is_named(paragraph: Paragraph, asked: Set[str]) -> bool:
+    return set() < set(terms(paragraph.section.heading)) <= asked
 
 
 def select_about_exam(message: str, passages: Sequence[Passage]) -> list[Span]:

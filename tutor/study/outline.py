@@ -10,11 +10,10 @@ from documents.language.scripts import word_count
 from documents.model import DOUBTFUL
 from tutor.examples import EXAMPLE_HEADING
 from tutor.exercises import is_exercise_heading
-from tutor.forms import introduces
 from tutor.keywords import Bm25, terms
+from tutor.paragraphs import Placed, taught_paragraphs
 from tutor.selection import Span
-from tutor.study.definitions import defined_term
-from tutor.study.paragraphs import paragraphs_in
+from tutor.study.definitions import defined_term, introduces
 from tutor.text import is_anaphoric, prose_share
 from tutor.types import Passage
 from tutor.units import Kind, Unit, ends_sentence
@@ -42,13 +41,11 @@ _NEEDS_CONTEXT = re.compile(
 
 _CAPTION = re.compile(r"^(?:Fig|Table|Source|Image)|\((?:from|source)\b|\b[Ll]ab \d|https?:")
 
-_Placed = tuple[int, Unit]
-
 
 def key_sentences(passages: Sequence[Passage]) -> tuple[Span, ...]:
     """Returns them in the order of the passages."""
     grouped = groupby(
-        paragraphs_in(passages),
+        taught_paragraphs(passages),
         lambda each: (each.section.material_id, each.section.heading or each.section.numbers),
     )
     every = [[unit for each in run for unit in each.units] for _, run in grouped]
@@ -83,7 +80,7 @@ def main_sections(passages: Sequence[Passage]) -> tuple[Span, ...]:
     taught = [
         (at, each)
         for at, each in enumerate(passages)
-        if each.heading and not _NO_SUBJECT.search(each.heading) and paragraphs_in([each])
+        if each.heading and not _NO_SUBJECT.search(each.heading) and taught_paragraphs([each])
     ]
     words, first = Counter[tuple[str, str]](), dict[tuple[str, str], int]()
     for at, each in taught:
@@ -94,7 +91,7 @@ def main_sections(passages: Sequence[Passage]) -> tuple[Span, ...]:
     return tuple(Span(at, 0, len(passages[at].text)) for at in numbers)
 
 
-def _with_explanation(placed: Sequence[_Placed]) -> Span:
+def _with_explanation(placed: Sequence[Placed]) -> Span:
     """A short sentence often only names the subject. The next one of its paragraph says what it is."""
     number, first = placed[0]
     for at, unit in placed[1:2]:
@@ -117,8 +114,8 @@ def _teaches(heading: str) -> bool:
 
 
 def _best(
-    passages: Sequence[Passage], placed: Sequence[_Placed], weights: dict[str, float]
-) -> tuple[float, _Placed]:
+    passages: Sequence[Passage], placed: Sequence[Placed], weights: dict[str, float]
+) -> tuple[float, Placed]:
     """A key sentence has the heading's terms and the section's frequent ones, defines, comes early, and can
     be read alone."""
     heading = set(terms(passages[placed[0][0]].heading))

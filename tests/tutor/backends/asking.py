@@ -5,7 +5,7 @@ from typing import TYPE_CHECKING
 
 from protos import tutor_pb2
 from tests.tutor.chat_server import ChatServer
-from tests.tutor.conftest import serving, weighted
+from tests.tutor.conftest import serving
 from tutor.backends.openai import OpenAIBackend, Timeouts
 from tutor.generative import GenerativePipeline
 from tutor.service.server import Running
@@ -23,7 +23,7 @@ def tutoring(
     url: str, timeouts: Timeouts = PATIENT
 ) -> AbstractAsyncContextManager[tuple[TutorServiceAsyncStub, Running]]:
     backend = OpenAIBackend(url, "large", KEY, timeouts=timeouts)
-    return serving(GenerativePipeline(backend, weighted(coverage=4.0, words=1.0, retrieval=0.5)))
+    return serving(GenerativePipeline(backend))
 
 
 async def answered(chat: ChatServer, asked: tutor_pb2.GetLLMAnswerRequest) -> tutor_pb2.GetLLMAnswerResponse:

@@ -7,8 +7,7 @@ from typing import Any
 import pytest
 from tokenizers import Tokenizer
 
-from tests.tutor.conftest import COURSE, LEXICAL
-from tutor import ranking
+from tests.tutor.conftest import COURSE
 from tutor.backends.base import ModelUnusable
 from tutor.backends.cross_encoder import TOKENS_MAX, CrossEncoder, convert, encode_pair
 from tutor.backends.encoder_weights import load_tokenizer
@@ -83,15 +82,13 @@ def test_reranking_can_be_cancelled(backend: CrossEncoder) -> None:
 
 
 def test_serves_the_reranker_of_a_folder(cross_encoder: Path, tmp_path: Path) -> None:
-    from tutor.training.reranker import PACKED_NAME  # noqa: PLC0415 -- takes seconds
+    from training.reranker import PACKED_NAME  # noqa: PLC0415 -- takes seconds
 
-    ranking.save_calibration(tmp_path / ranking.CALIBRATION_FILE, LEXICAL)
     pipeline = load_pipeline(str(cross_encoder), tmp_path, Mode.QUOTED)
     assert pipeline.model == PACKED_NAME
-    assert pipeline.answer(Question("What is a Lamport clock?", COURSE), Stop()).mode is Mode.QUOTED
+    assert pipeline.answer(Question("What is a Lamport clock?", COURSE), Stop()).quotes
 
 
 def test_a_reranker_cannot_generate(cross_encoder: Path, tmp_path: Path) -> None:
-    ranking.save_calibration(tmp_path / ranking.CALIBRATION_FILE, LEXICAL)
     with pytest.raises(ModelUnusable, match="only reads"):
         load_pipeline(str(cross_encoder), tmp_path, Mode.FREE)

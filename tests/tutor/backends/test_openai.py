@@ -28,7 +28,7 @@ from tests.tutor.chat_server import (
     raw,
     silent,
 )
-from tests.tutor.conftest import CLOCKS, ELECTION, LEXICAL, SURE, request, serving
+from tests.tutor.conftest import CLOCKS, ELECTION, SURE, request, serving
 from tests.tutor.service.inspecting import detail
 from tests.waiting import DEADLINE_SECONDS, eventually
 from tutor.__main__ import main
@@ -308,7 +308,7 @@ async def test_prompts_respect_the_context_length_that_ollama_reports(chat: Chat
     chat.reply, chat.context_length = LAMPORT, 2048
     backend = OpenAIBackend(chat.url, "large", KEY)
     await asyncio.to_thread(backend.load, Stop())
-    async with serving(GenerativePipeline(backend, LEXICAL)) as (stub, _):
+    async with serving(GenerativePipeline(backend)) as (stub, _):
         await stub.GetLLMAnswer(request(QUERY, LONG), timeout=30)
     assert 1_500 < len(chat.prompts[-1].encode()) < 3 * (2048 - 1024)
 

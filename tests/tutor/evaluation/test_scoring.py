@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.tutor.conftest import LEXICAL, WordEmbedder
+from tests.tutor.conftest import WordEmbedder
 from tests.tutor.evaluation.tides import NEAP, NOTHING, SPRING, TIDES, gold, quoting
 from tutor.evaluation.course import Course, open_course
 from tutor.evaluation.dataset import LabelledQuestion
@@ -35,7 +35,7 @@ def test_with_an_index_the_nodes_search_finds_a_passage_that_shares_no_word(tmp_
     (tmp_path / "raft.md").write_text(
         "# Raft\n\n## Roles\n\nA leader decides.\n\n## Time\n\nA clock counts.\n"
     )
-    pipeline = Pipeline(None, LEXICAL)
+    pipeline = Pipeline(None)
     with open_course(tmp_path, pipeline) as course:
         assert course.ask("boss").passages == course.ask("ticker").passages
         pipeline.index = Index(WordEmbedder())

@@ -14,15 +14,13 @@ import numpy as np
 import pytest
 from safetensors.numpy import save_file
 
-from tests.tutor.conftest import COURSE, LEXICAL
+from tests.tutor.conftest import COURSE
 from tests.waiting import eventually
 from tutor.__main__ import WEIGHTS
 from tutor.backends import answer_finder, embedder
 from tutor.backends.gpt2_weights import ADAPTER
 from tutor.cancellation import Stop
-from tutor.draft_check import CHECK_FILE
 from tutor.pipeline import Pipeline
-from tutor.ranking import MULTILINGUAL_CALIBRATION_FILE
 from tutor.service import loading
 from tutor.service.loading import EMBEDDER, WRITER, HubLoader, WriterState, hub_models, load_short_answers
 from tutor.short_answer import ShortAnswers
@@ -92,8 +90,6 @@ def weights(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     for folder, name in ((WRITER, ADAPTER), (WRITER, answer_finder.ADAPTER), (EMBEDDER, embedder.ADAPTER)):
         (tmp_path / folder).mkdir(exist_ok=True)
         save_file({"nothing": np.zeros(1, np.float32)}, tmp_path / folder / name)
-    shutil.copy(WEIGHTS / WRITER / CHECK_FILE, tmp_path / WRITER)
-    shutil.copy(WEIGHTS / MULTILINGUAL_CALIBRATION_FILE, tmp_path)
     return tmp_path
 
 
@@ -116,7 +112,7 @@ def test_the_models_are_downloaded_once_and_named_in_the_status(
 ) -> None:
     downloads = weights / "cache/hub"
     for is_first in (True, False):
-        pipeline, loader = Pipeline(None, LEXICAL), HubLoader(weights)
+        pipeline, loader = Pipeline(None), HubLoader(weights)
         assert (pipeline.answer(QUESTION, Stop()).mode, loader.state) == (Mode.QUOTED, WriterState.LOADING)
         seen: list[tuple[WriterState, int, int]] = []
 
@@ -176,12 +172,12 @@ def test_a_tutor_without_short_answers_does_not_need_their_models(
 
 
 @pytest.mark.parametrize(
-    "damaged", [0, 1, 3, 4, 5], ids=["embedder", "gpt2", "multilingual embedder", "reranker", "calibration"]
+    "damaged", [0, 1, 3, 4], ids=["embedder", "gpt2", "multilingual embedder", "reranker"]
 )
 def test_a_damaged_model_affects_only_its_own_task(
     weights: Path, prepare: Prepare, pipeline: Pipeline, damaged: int
 ) -> None:
-    files = [*(prepare(number) / "model.bin" for number in range(5)), weights / MULTILINGUAL_CALIBRATION_FILE]
+    files = [prepare(number) / "model.bin" for number in range(5)]
     files[damaged].write_bytes(b"")
     HubLoader(weights).load(pipeline, Stop())
     assert (pipeline.index is None, pipeline.short_answers is None) == (damaged == 0, damaged == 1)

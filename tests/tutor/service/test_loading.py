@@ -1,15 +1,12 @@
 """Loading models by name, and the names that answers report."""
 
-import json
-import shutil
 import subprocess
 import sys
 from pathlib import Path
 
 import pytest
 
-from tests.tutor.conftest import COURSE, LEXICAL
-from tutor import ranking
+from tests.tutor.conftest import COURSE
 from tutor.__main__ import WEIGHTS
 from tutor.backends.base import ModelUnusable
 from tutor.cancellation import Stop
@@ -24,16 +21,6 @@ def test_another_gpt2_writes_free_answers_or_short_ones(tiny_model: Path) -> Non
     assert (free.answer(question, Stop()).mode, free.models) == (Mode.FREE, "tiny")
     quoting = load_pipeline(str(tiny_model), WEIGHTS, Mode.QUOTED)
     assert (quoting.answer(question, Stop()).mode, quoting.models) == (Mode.QUOTED, "tutor-reader, tiny")
-
-
-def test_a_reranker_with_the_calibration_of_an_earlier_release_gets_the_default_one(
-    cross_encoder: Path, tmp_path: Path
-) -> None:
-    model = shutil.copytree(cross_encoder, tmp_path / "model")
-    (model / ranking.CALIBRATION_FILE).write_text(json.dumps({"words": {"threshold": 0.5}, "relevance": {}}))
-    ranking.save_calibration(tmp_path / ranking.CALIBRATION_FILE, LEXICAL)
-    pipeline = load_pipeline(str(model), tmp_path, Mode.QUOTED)
-    assert pipeline.answer(Question("What is a Lamport clock?", COURSE), Stop()).mode is Mode.QUOTED
 
 
 @pytest.mark.parametrize("mode", [Mode.QUOTED, Mode.FREE])

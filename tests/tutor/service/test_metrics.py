@@ -8,7 +8,7 @@ import pytest
 from prometheus_client.parser import text_string_to_metric_families
 
 from protos.shared.metrics_endpoint import MetricsEndpoint
-from tests.tutor.conftest import LEXICAL, HeldBackend, WordBackend, request, serving
+from tests.tutor.conftest import HeldBackend, WordBackend, request, serving
 from tests.waiting import DEADLINE_SECONDS, eventually
 from tutor.generative import FreePipeline
 from tutor.pipeline import Pipeline
@@ -37,7 +37,7 @@ async def read(metrics: Metrics) -> dict[str, float]:
 
 
 async def test_counts_calls_by_outcome_and_measures_the_time_to_the_first_text(words: WordBackend) -> None:
-    async with serving(Pipeline(words, LEXICAL)) as (stub, running):
+    async with serving(Pipeline(words)) as (stub, running):
         for number, query in enumerate(("What is a Lamport clock?", "Which king reigned in Hungary?")):
             await stub.GetLLMAnswer(request(query, query_id=f"Q{number}"), timeout=60)
         await eventually(lambda: running.queue.answered == 2 and running.queue.in_progress == 0)
@@ -50,7 +50,7 @@ async def test_counts_calls_by_outcome_and_measures_the_time_to_the_first_text(w
 
 
 async def test_counts_the_tokens_of_free_answers(words: WordBackend) -> None:
-    async with serving(FreePipeline(words, LEXICAL)) as (stub, running):
+    async with serving(FreePipeline(words)) as (stub, running):
         await stub.GetLLMAnswer(request("What is a leader?"), timeout=60)
         await eventually(lambda: running.queue.answered == 1 and running.queue.in_progress == 0)
         found = await read(running.queue.metrics)
@@ -60,7 +60,7 @@ async def test_counts_the_tokens_of_free_answers(words: WordBackend) -> None:
 
 @pytest.mark.slow
 async def test_reports_the_queue_length_and_counts_cancelled_and_rejected_calls(held: HeldBackend) -> None:
-    pipeline = Pipeline(held, LEXICAL)
+    pipeline = Pipeline(held)
     pipeline.concurrency = 1
     async with serving(pipeline, limit=1) as (stub, running):
         working = stub.GetLLMAnswer(request("What is a leader?", query_id="Q1"), timeout=60)

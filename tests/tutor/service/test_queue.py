@@ -2,6 +2,7 @@
 
 import asyncio
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING
 
@@ -12,7 +13,6 @@ from protos import tutor_pb2
 from tests.solo.held_writer import HeldWriter
 from tests.tutor.conftest import (
     COURSE,
-    LEXICAL,
     HeldBackend,
     WordBackend,
     WordEmbedder,
@@ -26,6 +26,7 @@ from tutor.cancellation import Stop
 from tutor.generative import FreePipeline
 from tutor.index import Index
 from tutor.pipeline import Pipeline
+from tutor.ranking import ROUNDS
 from tutor.service.queue import AnswerQueue
 from tutor.service.server import Running
 from tutor.types import Answer, Basis, Question
@@ -57,7 +58,7 @@ class PickyBackend(WordBackend):
 
 
 def quoting(backend: WordBackend, concurrency: int = 1) -> Pipeline:
-    pipeline = Pipeline(backend, LEXICAL)
+    pipeline = Pipeline(backend)
     pipeline.concurrency = concurrency
     return pipeline
 
@@ -185,7 +186,7 @@ async def test_short_answers_wait_for_all_questions_and_none_is_dropped(held: He
     async with serving(pipeline, limit=8) as (stub, running):
         questions = asyncio.gather(*(streamed(stub, number) for number in range(4)))
         await eventually(lambda: running.queue.waiting == 3)
-        bases = [Basis(f"Why {number % 5}?", f"H{number % 5}", "", False, 1.0, 0.0) for number in range(10)]
+        bases = [Basis(f"Why {number % 5}?", f"H{number % 5}", "", False, 1.0) for number in range(10)]
         lines = asyncio.gather(*(running.queue.write(writer, basis) for basis in bases))
         await stub.GetTutorStatus(tutor_pb2.GetTutorStatusRequest())
         assert writer.begun == []
@@ -252,7 +253,7 @@ class SlowWriter(WordBackend):
 
 
 async def test_text_generated_before_the_deadline_is_the_answer() -> None:
-    async with serving(FreePipeline(SlowWriter(), LEXICAL)) as (stub, running):
+    async with serving(FreePipeline(SlowWriter())) as (stub, running):
         answer = await stub.GetLLMAnswer(request(QUERIES[0]), timeout=3)
         await eventually(lambda: running.queue.in_progress == 0)
     assert (answer.answer, answer.mode) == ("Perhaps", tutor_pb2.ANSWER_MODE_FREE)
@@ -266,10 +267,11 @@ async def test_an_unclear_question_lets_a_limited_number_go_first_and_gets_the_s
     monkeypatch.setattr("tutor.service.queue.OVERTAKING_MAX", overtaking)
     pipeline.concurrency = 1
     queue, finished = AnswerQueue(8), []
+    passages = (*COURSE, *(replace(COURSE[0], heading=f"Term {at}") for at in range(ROUNDS[0])))
     await queue.start(lambda: pipeline)
 
     async def answer(number: int) -> None:
-        question = Question("Does a leader bake rye bread?" if number == 1 else "Lamport clock?", COURSE)
+        question = Question("Does a leader bake rye bread?" if number == 1 else "Lamport clock?", passages)
         parts = [part async for part in queue.ask(number, pipeline, question)]
         finished.append(number)
         assert parts[-1] == pipeline.answer(question, Stop())

@@ -15,7 +15,7 @@ from grpc_reflection.v1alpha import reflection_pb2, reflection_pb2_grpc
 
 from protos import tutor_pb2
 from protos.tutor_pb2_grpc import TutorServiceStub
-from tests.tutor.conftest import COURSE, LEXICAL, SURE, HeldBackend, WordBackend, context_of, request, serving
+from tests.tutor.conftest import COURSE, SURE, HeldBackend, WordBackend, context_of, request, serving
 from tests.tutor.service.inspecting import detail
 from tests.waiting import DEADLINE_SECONDS, eventually
 from tutor.backends.base import Relevance
@@ -102,7 +102,7 @@ async def test_abstains_without_a_context(stub: TutorServiceAsyncStub) -> None:
 
 
 async def test_free_answers_are_labelled(words: WordBackend) -> None:
-    async with serving(FreePipeline(words, LEXICAL)) as (stub, _):
+    async with serving(FreePipeline(words)) as (stub, _):
         response = await stub.GetLLMAnswer(request(QUERY), timeout=60)
         status = await stub.GetTutorStatus(tutor_pb2.GetTutorStatusRequest(), timeout=60)
     assert (response.mode, response.answer) == (tutor_pb2.ANSWER_MODE_FREE, "Perhaps a leader.")
@@ -122,7 +122,7 @@ async def test_a_source_has_the_offsets_of_its_quote(stub: TutorServiceAsyncStub
 async def test_a_hint_has_neither_quotes_nor_generated_text(words: WordBackend) -> None:
     asked = request(QUERY)
     asked.policy = tutor_pb2.POLICY_HINT
-    for pipeline in (Pipeline(words, LEXICAL), FreePipeline(words, LEXICAL)):
+    for pipeline in (Pipeline(words), FreePipeline(words)):
         async with serving(pipeline) as (stub, _):
             response = await stub.GetLLMAnswer(asked, timeout=60)
         assert response.mode == tutor_pb2.ANSWER_MODE_HINT
@@ -185,7 +185,7 @@ async def test_a_repeated_query_is_answered_from_the_cache(
 
 
 async def test_concurrent_equal_queries_share_one_answer(held: HeldBackend) -> None:
-    async with serving(Pipeline(held, LEXICAL)) as (stub, _):
+    async with serving(Pipeline(held)) as (stub, _):
         calls = [asyncio.ensure_future(stub.GetLLMAnswer(request(QUERY), timeout=60)) for _ in range(2)]
         await eventually(lambda: held.asked > 0)
         held.release.set()
@@ -195,7 +195,7 @@ async def test_concurrent_equal_queries_share_one_answer(held: HeldBackend) -> N
 
 
 def one_at_a_time(held: HeldBackend) -> Pipeline:
-    pipeline = Pipeline(held, LEXICAL)
+    pipeline = Pipeline(held)
     pipeline.concurrency = 1
     return pipeline
 
@@ -218,7 +218,7 @@ async def test_a_full_queue_rejects_with_a_retry_delay(held: HeldBackend) -> Non
 
 
 async def test_disconnecting_cancels_the_work(held: HeldBackend) -> None:
-    async with serving(Pipeline(held, LEXICAL)) as (stub, running):
+    async with serving(Pipeline(held)) as (stub, running):
         call = stub.GetLLMAnswer(request(QUERY), timeout=60)
         await eventually(lambda: held.asked == 1)
         call.cancel()
@@ -245,7 +245,7 @@ async def test_an_internal_error_does_not_reveal_the_question(
     capsys: pytest.CaptureFixture[str], caplog: pytest.LogCaptureFixture
 ) -> None:
     caplog.set_level(logging.DEBUG)
-    async with serving(Pipeline(FailingBackend(), LEXICAL)) as (stub, _):
+    async with serving(Pipeline(FailingBackend())) as (stub, _):
         for _ in range(2):
             with pytest.raises(grpc.aio.AioRpcError) as failed:
                 await stub.GetLLMAnswer(request(QUERY), timeout=60)
@@ -299,7 +299,7 @@ async def test_reflection_lists_the_service(pipeline: Pipeline) -> None:
 
 async def test_shutdown_rejects_waiting_questions(held: HeldBackend) -> None:
     running = await listen("127.0.0.1", 0, 4)
-    await running.load(lambda: Pipeline(held, LEXICAL))
+    await running.load(lambda: Pipeline(held))
     async with grpc.aio.insecure_channel(f"127.0.0.1:{running.port}") as channel:
         call = TutorServiceStub(channel).GetLLMAnswer(request(QUERY), timeout=30)
         await eventually(lambda: held.asked == 1)

@@ -7,41 +7,27 @@ import pytest
 
 @pytest.fixture(scope="session")
 def answer_finder() -> ModuleType:
-    from tutor.training import answer_finder  # noqa: PLC0415
+    from training import answer_finder  # noqa: PLC0415
 
     return answer_finder
 
 
 @pytest.fixture(scope="session")
-def calibrate() -> ModuleType:
-    from tutor.training import calibrate  # noqa: PLC0415
-
-    return calibrate
-
-
-@pytest.fixture(scope="session")
 def embedder() -> ModuleType:
-    from tutor.training import embedder  # noqa: PLC0415
+    from training import embedder  # noqa: PLC0415
 
     return embedder
 
 
 @pytest.fixture(scope="session")
 def reranker() -> ModuleType:
-    from tutor.training import reranker  # noqa: PLC0415
+    from training import reranker  # noqa: PLC0415
 
     return reranker
 
 
 @pytest.fixture(scope="session")
 def short_answers() -> ModuleType:
-    from tutor.training import short_answers  # noqa: PLC0415
+    from training import short_answers  # noqa: PLC0415
 
     return short_answers
-
-
-@pytest.fixture(scope="session")
-def draft_check() -> ModuleType:
-    from tutor.training import draft_check  # noqa: PLC0415
-
-    return draft_check

@@ -3,7 +3,7 @@
 import random
 from collections import Counter
 
-from tutor.training.reranker_data import NEGATIVES, Pair, RankingExample, counterfactual_pairs, make_group
+from training.reranker_data import NEGATIVES, Pair, RankingExample, counterfactual_pairs, make_group
 
 QUESTION = "Why does the leader send heartbeats?"
 ANSWER = "The leader sends heartbeats so that no follower becomes a candidate."

@@ -1,22 +1,19 @@
 """Training, calibration and their data, with tiny models."""
 
-import json
 import lzma
 import math
 import random
-import shutil
-from dataclasses import replace
 from pathlib import Path
-from statistics import fmean
 from types import ModuleType
 
 import numpy as np
 import pytest
 from safetensors.numpy import load_file
 
-from tests.tutor.conftest import WordBackend, WordEmbedder
-from tutor import ranking, reading
-from tutor.__main__ import main
+from tests.tutor.conftest import WordEmbedder
+from training import courses, data, lecture_questions, marked_answers, reranker_data, student_questions
+from training.data import DataMissing
+from training.reranker_data import digest
 from tutor.backends.answer_finder import ADAPTER as FINDER_ADAPTER
 from tutor.backends.answer_finder import AnswerFinder
 from tutor.backends.answer_finder import convert as convert_finder
@@ -27,13 +24,7 @@ from tutor.backends.embedder import convert as convert_embedder
 from tutor.backends.gpt2 import load_prepared
 from tutor.backends.gpt2_weights import ADAPTER, convert
 from tutor.cancellation import Stop
-from tutor.features import Candidate, find_candidates
 from tutor.index import Index
-from tutor.training import courses, data, lecture_questions, marked_answers, reranker_data, student_questions
-from tutor.training.data import DataMissing
-from tutor.training.reranker_data import digest
-from tutor.units import windows
-from tutor.wording import Query
 
 DOCUMENTS = [
     " ".join(
@@ -130,17 +121,6 @@ def test_the_gold_texts_of_ranking_examples_have_the_answer(folder: Path, tmp_pa
     for example in made:
         assert example.gold
         assert all(example.question.split()[3] in example.texts[number] for number in example.gold)
-
-
-@pytest.mark.usefixtures("asked")
-def test_cases_include_unanswerable_questions(folder: Path, calibrate: ModuleType) -> None:
-    cases = calibrate.held_out_cases(folder, None, 2 * 2 * calibrate.QUESTIONS_PER_BOOK)
-    assert {(case.kind, bool(case.labelled.answers)) for case in cases} == {
-        (kind, answerable) for kind in ("book", "syllabus") for answerable in (True, False)
-    }
-    for case in cases:
-        found = find_candidates(case.query, case.passages, {})
-        assert any(map(case.is_right, found)) == bool(case.labelled.answers)
 
 
 @pytest.fixture
@@ -247,23 +227,16 @@ def notes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 @pytest.mark.long
 @pytest.mark.usefixtures("asked", "missed")
-def test_tuning_on_paragraphs_adds_an_output_whose_weight_can_be_fitted(
+def test_tuning_on_paragraphs_adds_an_output(
     folder: Path, notes: Path, untrained: Path, cross_encoder: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    from tutor.training import paragraph_reranker, paragraph_weights  # noqa: PLC0415
+    from training import paragraph_reranker  # noqa: PLC0415
 
     monkeypatch.setattr(paragraph_reranker, "STEPS", 2)
-    # In these notes the words alone decide, so no wrong paragraph would be read for the second model.
-    monkeypatch.setattr(reading, "GAP_MAX", float("inf"))
     out = notes / "out"
     paragraph_reranker.tune_on_paragraphs(folder, notes, untrained, cross_encoder, out, None)
     (read,) = CrossEncoder(out).rerank("Which entry?", ["The red entry."], Stop())
     assert read.explains not in (None, read.answers)
-    paragraph_weights.fit_paragraphs(notes, CrossEncoder(out), Index(WordEmbedder()), out)
-    fitted = reading.load_weights(out / reading.WEIGHTS_FILE)
-    assert fitted.first.unread["words"] > 0
-    assert fitted.later.unread["own words"] > 0
-    assert reading.EXPLAINS in fitted.later.read
 
 
 def test_changed_lecture_notes_are_refused_with_the_commit_to_check_out(notes: Path) -> None:
@@ -371,73 +344,6 @@ def test_finds_the_words_of_a_written_answer(
     text = "A clay holds more acid in reserve, and lime dissolves slowly."
     span = answer_finder.find_words(answer, text)
     assert (text[slice(*span)] if span else None) == words
-
-
-@pytest.mark.long
-@pytest.mark.usefixtures("asked", "prepared_finder", "prepared_embedder")
-def test_calibrate_writes_a_valid_calibration(
-    folder: Path, tmp_path: Path, cross_encoder: Path, capsys: pytest.CaptureFixture[str]
-) -> None:
-    model = shutil.copytree(cross_encoder, tmp_path / "model")
-    assert main(["calibrate", "--data", str(folder), "--model", str(model), "--read", "12"]) == 0
-    fitted = ranking.load_calibration(model / ranking.CALIBRATION_FILE)
-    for step in fitted.values():
-        for each in (step.subject, step.rules):
-            assert 0.0 <= each.related <= each.sure <= 1.0
-            assert all(map(math.isfinite, (each.bias, *each.weights.values(), *step.order.values())))
-    figures = json.loads(capsys.readouterr().out.splitlines()[-1])
-    assert figures.pop("fitted_on") == 6 + 3, "half of 12 about books, and all about the held-out syllabus"
-    assert {step: set(kinds) for step, kinds in figures.items()} == {
-        step: {"book", "syllabus"} for step in ranking.STEPS
-    }
-
-
-@pytest.mark.long
-def test_the_multilingual_calibration_has_no_answer_finder_and_treats_everything_as_a_rule(
-    calibrate: ModuleType, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr(calibrate, "translated_courses", lambda: courses.translated_courses()[:1])
-    index = Index(WordEmbedder())
-    index.add_multilingual(WordEmbedder())
-    calibrate.calibrate_multilingual(WordBackend(), index, tmp_path)
-    fitted = ranking.load_calibration(tmp_path / ranking.MULTILINGUAL_CALIBRATION_FILE)
-    assert list(fitted) == ["words", "window", "unit"]
-    for step in fitted.values():
-        assert (step.subject, step.contradiction) == (step.rules, None)
-        assert step.rules.sure >= calibrate.MULTILINGUAL_SURE_MIN
-
-
-def test_the_fit_finds_the_informative_feature(calibrate: ModuleType) -> None:
-    chance = random.Random(1)
-    found = [windows(f"This is text number {number}.")[0] for number in range(4)]
-    cases, candidates = [], []
-    for number in range(600):
-        gold = chance.choice(found) if number % 3 else None
-        labelled = courses.LabelledQuery("", (gold.text,) if gold else ())
-        cases.append(calibrate.Case("book", labelled, Query("", ""), ()))
-        rows = (
-            {"coverage": chance.gauss(1.5 * (each is gold), 1.0), "heading": chance.random(), "context": 1.0}
-            for each in found
-        )
-        candidates.append(
-            [Candidate(at, "", found[at], found[at].units[0], row) for at, row in enumerate(rows)]
-        )
-
-    step = calibrate.fit_step(cases, candidates, ["coverage", "heading"])
-    assert step.order.keys() == {"coverage", "heading"}
-    for weights in (step.order, step.subject.weights):
-        assert weights["coverage"] > 3 * abs(weights["heading"])
-    best = [(case, ranking.rank(each, step)[0]) for case, each in zip(cases, candidates, strict=True)]
-    unrelated = fmean(
-        each.probability < each.estimate.related for case, each in best if case.labelled.answers
-    )
-    assert unrelated == pytest.approx(calibrate.UNRELATED_SHARE, abs=0.01)
-    sure = fmean(each.is_sure for case, each in best if case.labelled.answers)
-    assert sure == pytest.approx(calibrate.ANSWERED_SHARE, abs=0.01)
-    on_rules = [replace(each, candidate=replace(each.candidate, is_about_rules=True)) for _, each in best]
-    assert fmean(each.is_sure for each in on_rules[::3]) == pytest.approx(calibrate.WRONG_SHARE, abs=0.015)
-    right = fmean(case.is_right(each.candidate) for case, each in best)
-    assert fmean(each.probability for _, each in best) == pytest.approx(right, abs=0.02)
 
 
 @pytest.mark.parametrize("missing", [None, *data.FILES])

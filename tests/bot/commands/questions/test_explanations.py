@@ -24,11 +24,9 @@ from tests.bot.everybody import NOW, Conversations, conversations
 from tests.query_client import Queries
 from tests.solo.tutor import WholeTutor
 from tests.tutor.chat_server import ChatServer
-from tutor.__main__ import WEIGHTS
 from tutor.backends.openai import OpenAIBackend
 from tutor.cancellation import Stop
 from tutor.explaining import HINTS_ONLY, ExplainingPipeline
-from tutor.ranking import CALIBRATION_FILE, load_calibration
 from tutor.service import codec
 
 pytestmark = pytest.mark.slow
@@ -44,7 +42,7 @@ async def explained(folder: Path) -> AsyncIterator[tuple[Conversations, ChatServ
     async with ChatServer() as model:
         model.reply = f"{OWN_WORDS}\n> {QUOTE}\n> A loaf needs about two hours."
         backend = OpenAIBackend(model.url, "large")
-        pipeline = ExplainingPipeline(backend, load_calibration(WEIGHTS / CALIBRATION_FILE))
+        pipeline = ExplainingPipeline(backend)
 
         def respond(request: GetLLMAnswerRequest) -> GetLLMAnswerResponse:
             assert not codec.violations(request)

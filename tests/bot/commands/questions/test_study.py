@@ -238,10 +238,7 @@ async def test_a_button_finds_its_example_in_a_replaced_material(room: Conversat
     assert "Ann mixes" in await reply(room, "[Show an example]")
 
 
-async def test_an_answer_from_the_opened_material_has_next_steps(
-    room: Conversations, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr("tutor.pipeline.OPENED_PROBABILITY_MIN", 0.0)  # words alone are never that sure
+async def test_an_answer_from_the_opened_material_has_next_steps(room: Conversations) -> None:
     await reply(room, "/materials M1")
     await reply(room, QUESTION)
     assert "Ann mixes" in await reply(room, "[Show an example]")

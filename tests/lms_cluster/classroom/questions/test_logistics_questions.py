@@ -23,7 +23,7 @@ COURSE = (
     Item("A3", "Five logs", instructions="Five Raft servers hold these logs."),
 )
 DEMO = Path("demo")
-STUDENTS = Path("tutor/training/student_questions")
+STUDENTS = Path("training/student_questions")
 ODDITIES = [*"²½٣ß?.", "when is", "hw", "homework", "a", "A2", "due", "first", "no."]
 
 
