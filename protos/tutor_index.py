@@ -18,6 +18,8 @@ NEXT_STEPS_MAX = 3
 CONVERSATION_PASSAGES_MAX = 24
 OPENED_PASSAGES_MAX = 24
 _OMISSION = "\n...\n"
+MODELS_LOADING = "still loading"
+"""The tutor lists this among the models of an answer while it downloads or loads the others."""
 
 
 def passage_key(heading: str, text: str) -> bytes:

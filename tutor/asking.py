@@ -113,8 +113,8 @@ class Asking:
         return render(question, selection, turn.conversation if turn else None)
 
     def alone(self, message: str, passages: Sequence[Passage]) -> list[Result]:
-        """A result for each question of the message, unless an earlier one has the same answer. One of several
-        questions gets only one paragraph."""
+        """A result for each question of the message, unless an earlier one has the same answer. One of
+        several questions gets only one paragraph."""
         results = list[Result]()
         for query in (queries := queries_in(message)):
             result = self.result(query, passages)

@@ -28,7 +28,7 @@ pytestmark = pytest.mark.slow
 
 LAMPORT = "A Lamport clock is a counter that orders events without a physical clock."
 NEVER_SURE = FixedScores({"": Relevance(0.0)})
-VAGUE = "Does a leader handle all client requests with a database?"
+VAGUE = "Does a leader handle client requests with a database?"
 UNRELATED = "How does photosynthesis store energy?"
 JOINING = Passage(
     "M5",

@@ -27,6 +27,7 @@ from protos.shared.metrics_endpoint import MetricsEndpoint
 from protos.shared.text_caches import clear_text_caches
 from protos.shared.tls import Certificate, Listening, start_server
 from protos.shared.tls_roles import runner_fence
+from protos.tutor_index import MODELS_LOADING
 from protos.tutor_pb2_grpc import TutorServiceServicer, add_TutorServiceServicer_to_server
 from tutor.answer import with_short_answers
 from tutor.backends.base import GenerationFailed, ServerUnavailable
@@ -85,7 +86,9 @@ class TutorServicer(TutorServiceServicer):
         async with aclosing(self._parts(request, context, pipeline, request.quotes_first)) as parts:
             async for part in parts:
                 if isinstance(part, Answer):
-                    return codec.response(request.query_id, part, codec.question(request), pipeline.model)
+                    return codec.response(
+                        request.query_id, part, codec.question(request), self._model(pipeline)
+                    )
         raise RuntimeError("a pipeline ended without its answer")
 
     async def StreamLLMAnswer(  # noqa: N802
@@ -107,7 +110,7 @@ class TutorServicer(TutorServiceServicer):
                     case Text(text):
                         yield tutor_pb2.StreamLLMAnswerResponse(text=text)
                     case Answer():
-                        answer = codec.response(request.query_id, part, question, pipeline.model)
+                        answer = codec.response(request.query_id, part, question, self._model(pipeline))
                         yield tutor_pb2.StreamLLMAnswerResponse(answer=answer)
 
     async def WriteShortAnswers(  # noqa: N802
@@ -227,6 +230,15 @@ class TutorServicer(TutorServiceServicer):
                 context, code_pb2.UNAVAILABLE, "LOADING", "the model is still loading", _LOADING_RETRY_SECONDS
             )
         return pipeline
+
+    def _model(self, pipeline: Pipeline) -> str:
+        loader = self._loader
+        is_loading = loader and loader.writes and loader.state is WriterState.LOADING
+        return (
+            f"{pipeline.model}, {MODELS_LOADING}"
+            if is_loading and not pipeline.short_answers
+            else pipeline.model
+        )
 
     async def _parts(
         self, request: codec.Request, context: Context, pipeline: Pipeline, quotes_first: bool = False

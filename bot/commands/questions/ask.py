@@ -71,6 +71,7 @@ from documents.language.typed_text import has_code, split_selection
 from documents.text_files import readable
 from protos.limits import POST_CHARACTERS_MAX
 from protos.shared.logs import Logger
+from protos.tutor_index import MODELS_LOADING
 
 log = Logger(__name__)
 
@@ -142,7 +143,9 @@ def _tutor_reply(
             if thread.answer_details[-1].model != FROM_CLASSROOM:
                 chat.opened_id = thread.tutor.about_id
             outcome: Text | str = lines(
-                latest_answer(thread, chat.calendar), *instructors_offer(thread, in_group=in_group)
+                latest_answer(thread, chat.calendar),
+                *instructors_offer(thread, in_group=in_group),
+                *_loading_note(chat, thread),
             )
         elif away:
             outcome = _("The tutor is offline. Your question is saved and will be answered when it is back.")
@@ -176,6 +179,19 @@ def _tutor_reply(
 
     reply = StreamedReply(pieces())
     return reply
+
+
+def _loading_note(chat: Chat, thread: Thread) -> list[Text]:
+    """Each chat is told once."""
+    told, answer = chat.services.shown_answers.told_of_loading, thread.tutor_answer
+    if answer is None or MODELS_LOADING not in answer.model or chat.incoming.chat in told:
+        return []
+    told.add(chat.incoming.chat)
+    return [
+        italic(
+            _("The tutor is still loading its models. Until then it finds less and writes no short answers.")
+        )
+    ]
 
 
 async def _class_offer(chat: Chat, thread: Thread) -> list[tuple[Button]]:

@@ -38,6 +38,8 @@ class ShownAnswers:
     def __init__(self) -> None:
         self._waits: dict[tuple[str, str], _Wait] = {}
         self._asking: dict[asyncio.Event, str] = {}
+        self.told_of_loading: set[str] = set()
+        """The chats in which a reply has said that the tutor's models are still loading."""
 
     @contextmanager
     def asking(self, chat: str) -> Iterator[None]:

@@ -5,6 +5,7 @@ import logging
 import threading
 from collections.abc import AsyncIterator, Sequence
 from dataclasses import replace
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 import grpc
@@ -14,6 +15,7 @@ from grpc_health.v1 import health_pb2, health_pb2_grpc
 from grpc_reflection.v1alpha import reflection_pb2, reflection_pb2_grpc
 
 from protos import tutor_pb2
+from protos.tutor_index import MODELS_LOADING
 from protos.tutor_pb2_grpc import TutorServiceStub
 from tests.tutor.conftest import COURSE, SURE, HeldBackend, WordBackend, context_of, request, serving
 from tests.tutor.service.inspecting import detail
@@ -22,6 +24,7 @@ from tutor.backends.base import Relevance
 from tutor.cancellation import Stop
 from tutor.generative import FreePipeline
 from tutor.pipeline import Pipeline
+from tutor.service.loading import HubLoader, WriterState
 from tutor.service.server import SERVICE, listen
 
 if TYPE_CHECKING:
@@ -308,3 +311,14 @@ async def test_shutdown_rejects_waiting_questions(held: HeldBackend) -> None:
             await call
         assert refused.value.code() is grpc.StatusCode.UNAVAILABLE
     await running.stop()
+
+
+@pytest.mark.parametrize("state", WriterState)
+async def test_an_answer_says_whether_the_models_are_still_loading(
+    pipeline: Pipeline, state: WriterState
+) -> None:
+    loader = HubLoader(Path())
+    loader.state = state
+    async with serving(pipeline, loader=loader) as (stub, _):
+        answer = await stub.GetLLMAnswer(request("What is a Lamport clock?"))
+    assert (MODELS_LOADING in answer.model) == (state is WriterState.LOADING)

@@ -8,10 +8,13 @@ import pytest
 from bot.client import NewMaterial, Submission
 from bot.core.messages import NOTIFICATION_MARK
 from bot.replies import code_check
+from protos.tutor_index import MODELS_LOADING
+from protos.tutor_pb2 import GetLLMAnswerRequest, GetLLMAnswerResponse
 from tests.bot.commands.questions.asking import ask_about_sourdough, instructor, last_reply
 from tests.bot.everybody import NOW, Conversations, bot_of, conversations
 from tests.query_client import Queries
 from tests.solo.real_tutor import real_tutor
+from tests.solo.tutor import WholeTutor
 from tests.world import PEOPLE
 
 pytestmark = pytest.mark.slow
@@ -171,3 +174,16 @@ async def test_the_bot_says_what_is_missing_instead_of_quoting(
             await everybody.say("ada", message)
             assert reply in last_reply(everybody, "ada")
             assert "Bread" not in last_reply(everybody, "ada")
+
+
+async def test_each_chat_is_told_once_that_the_models_are_still_loading(tmp_path: Path) -> None:
+    def respond(request: GetLLMAnswerRequest) -> GetLLMAnswerResponse:
+        response = real_tutor.respond(request)
+        response.model += f", {MODELS_LOADING}"
+        return response
+
+    async with conversations(tmp_path, WholeTutor(respond)) as everybody:
+        await ask_about_sourdough(everybody)
+        assert "still loading its models" in last_reply(everybody, "ada")
+        await everybody.say("ada", "/ask tutor what is the crust")
+        assert "still loading" not in last_reply(everybody, "ada")
