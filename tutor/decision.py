@@ -41,7 +41,9 @@ def decide(
     if highlight.relevance.contradicts >= CONTRADICTION_MIN and not (turn or is_yes_no(query.core)):
         return replace(quoting(passages, ranking, related[:1]), corrects=True)
     if _is_sure(query, passages, best, highlight, finder):
-        return replace(quoting(passages, ranking, related[:1], conversation), is_sure=True)
+        # Another place may state the exception to a rule.
+        others = [each for each in related[1:] if best.found.is_about_rules and _odds(*each) >= RULE_ODDS_MIN]
+        return replace(quoting(passages, ranking, [related[0], *others], conversation), is_sure=True)
     return closest(query, passages, ranking, conversation)
 
 
@@ -110,7 +112,7 @@ def _is_sure(
 def _defines_something_else(query: Query, best: Ranked, highlight: Highlight) -> bool:
     """Below a heading that is the asked term, the models take any definition for the answer. Only the first
     sentence may leave the term out."""
-    is_first = highlight.unit.start == best.paragraph.units[0][1].start
+    is_first = (highlight.passage, highlight.unit.start) == (best.paragraph.section.numbers[0], 0)
     return (
         asks_meaning(query.core)
         and not is_first

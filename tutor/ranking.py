@@ -34,7 +34,7 @@ COVERAGE_WEIGHT, SIMILARITY_WEIGHT = 3.0, 4.0
 LENIENCE = 3.0
 """Added to the support of a rule, which students seldom ask for in the words of the syllabus, and in other
 languages, whose reranker gives lower log odds."""
-RIVAL_SUPPORT_MIN, RIVAL_GAP_MAX = 3.0, 4.0
+RIVAL_SUPPORT_MIN, RULE_RIVAL_SUPPORT_MIN, RIVAL_GAP_MAX = 3.0, 1.5, 4.0
 """A further paragraph needs this support, and a score that is at most so far behind the best."""
 RELATED_MAX = 3
 SENTENCES_READ = 4
@@ -124,7 +124,8 @@ class Ranker:
         read.sort(key=lambda each: -each.score)
         shown = 0
         for place, each in enumerate(read[:RELATED_MAX]):
-            is_rival = each.support >= RIVAL_SUPPORT_MIN and read[0].score - each.score <= RIVAL_GAP_MAX
+            needed = RULE_RIVAL_SUPPORT_MIN if each.found.is_about_rules else RIVAL_SUPPORT_MIN
+            is_rival = each.support >= needed and read[0].score - each.score <= RIVAL_GAP_MAX
             if is_rival or (each.is_related and not shown):
                 read[place] = replace(each, highlight=self._highlight(query, each.found, turn, stop))
                 shown += read[place].highlight is not None

@@ -106,7 +106,7 @@ def test_a_huge_word_counts_by_its_characters() -> None:
 def test_a_row_of_a_long_table_is_quoted_with_the_header_and_the_rows_beside_it() -> None:
     rows = [f"Lab {number} | open" for number in range(60)]
     rows[35] = f"«{rows[35]}»"
-    header, beside = quoted("\n".join(["«Lab | State»", *rows]))
+    header, beside = quoted("\n".join(["Lab | State", *rows]))
     assert (header, beside) == ("Lab | State", "\n".join(rows[30:45]))
 
 

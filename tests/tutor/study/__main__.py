@@ -77,8 +77,10 @@ def _words(text: str) -> str:
     return " ".join(re.findall(r"[^\W_]+", text.lower()))
 
 
-def _load_tutor(vectors: Path | None) -> Pipeline:
+def _load_tutor(vectors: Path | None, quotes_only: bool) -> Pipeline:
     pipeline = loading.load_pipeline(None, WEIGHTS, Mode.QUOTED)
+    if quotes_only:
+        return pipeline
     embedder = loading.download(loading.embedding_model(WEIGHTS))
     pipeline.index = Index(CachedEmbedder(embedder, vectors)) if vectors else loading.load_index(WEIGHTS)
     pipeline.short_answers = loading.load_short_answers(WEIGHTS / loading.WRITER)
@@ -93,9 +95,10 @@ def main() -> None:
         "--replies", type=Path, required=True, metavar="OUT", help="gets a line for each turn"
     )
     parser.add_argument("--vectors", type=Path, metavar="CACHE", help="a file that keeps the vectors")
+    parser.add_argument("--quotes-only", action="store_true", help="without the downloaded models")
     given = parser.parse_args()
     with given.replies.open("w", encoding="utf-8") as out:
-        asyncio.run(play(given.folder, given.file, _load_tutor(given.vectors), out))
+        asyncio.run(play(given.folder, given.file, _load_tutor(given.vectors, given.quotes_only), out))
 
 
 if __name__ == "__main__":
