@@ -84,8 +84,8 @@ class Asking:
         as_turn = message.probability * later.selection.confidence
         if message.conversation.focus and as_turn >= (1 - message.probability) * first.selection.confidence:
             return [later]
-        # A line of GPT-2 could now be about another subject than the student means.
-        return [replace(each, evidence=None) for each in alone]
+        # If the conversation has an answer too, a line of GPT-2 could be about the wrong subject.
+        return [replace(each, evidence=None) for each in alone] if later.selection.spans else alone
 
     def reply(self, question: Question, results: Sequence[Result]) -> Answer:
         """Renders the results, with slots instead of short answers."""

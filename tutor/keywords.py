@@ -11,6 +11,7 @@ from protos.shared.text_caches import text_cache
 
 WORDS_CACHED = 20_000
 TEXTS_CACHED, CACHED_CHARS_MAX = 4_096, 2_000
+EMPTY_TEXTS = 20
 _K1 = 1.2
 _B = 0.5
 _WORD = re.compile(
@@ -85,10 +86,13 @@ class Bm25:
         return math.log(1.0 + (len(self._counts) - frequency + 0.5) / (frequency + 0.5))
 
     def share(self, query: Iterable[str], text: Iterable[str]) -> float:
-        """The share of the query's terms that the text has, weighted by their rarity."""
-        asked = set(query)
-        whole = math.fsum(map(self.idf, asked))
-        return math.fsum(map(self.idf, asked.intersection(text))) / whole if asked else 0.0
+        """The share of the query's terms that the text has, weighted by their rarity. Among few texts, an
+        unknown term would outweigh all others, so some empty texts are counted too."""
+        count = len(self._counts) + EMPTY_TEXTS
+        weights = {each: math.log(1.0 + count / (self._document_frequency[each] + 0.5)) for each in query}
+        return math.fsum(weights[each] for each in weights.keys() & text) / (
+            math.fsum(weights.values()) or 1.0
+        )
 
     def has(self, term: str) -> bool:
         return term in self._document_frequency

@@ -12,7 +12,7 @@ from tutor.question_type import compared, term_asked
 from tutor.study.definitions import introduces
 from tutor.types import Passage
 from tutor.units import windows
-from tutor.wording import RULE_TERMS, Query, are_about_rules, error_names, error_terms
+from tutor.wording import RULE_TERMS, Query, are_about_rules, error_names, error_terms, refers_back
 
 WORDS_WEIGHT, MEANING_WEIGHT, SECTION_WEIGHT = 3.0, 11.0, 6.0
 """For BM25 relative to the best, the similarity in meaning, and the highest one in the same section."""
@@ -81,7 +81,7 @@ def _asked_terms(query: Query, turn: FollowUp | None) -> Collection[str]:
         (turn.own_terms if turn else ())
         or error_terms(query.text)
         or term_asked(query.core)
-        or terms(" ".join(compared(query.core)) or query.core)
+        or terms(" ".join(compared(query.core)) or (query.text if refers_back(query.core) else query.core))
         or terms(query.text)
     )
 

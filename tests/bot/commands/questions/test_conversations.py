@@ -132,7 +132,7 @@ async def test_a_reply_that_is_not_sure_marks_one_sentence_and_opens_the_student
         file = await alan.upload("ovens.md", "text/markdown", page.encode())
         await alan.post("oven-page", NewMaterial(title="Ovens", file=file))
         await everybody.sign_in("ada")
-        await everybody.say("ada", "/ask tutor is a clay kiln heated with coal or with peat")
+        await everybody.say("ada", "/ask tutor is a clay kiln made with peat")
         assert f"Closest in the course:\nOvens\n{paragraph}" in last_reply(everybody, "ada")
         assert "YOUR ANSWER HERE" not in last_reply(everybody, "ada")
         assert last_marked(everybody, "ada") == "A kiln is made of clay."

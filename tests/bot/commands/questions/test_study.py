@@ -53,7 +53,7 @@ async def test_not_understanding_gets_something_new_each_time_and_at_last_a_pers
     room: Conversations,
 ) -> None:
     await reply(room, QUESTION)
-    for words in ("Ann mixes", "A wetter dough", "term “Gluten”:", "nothing more", "nothing more"):
+    for words in ("Ann mixes", "A wetter dough", "nothing more", "nothing more"):
         text = await reply(room, "I don't understand")
         assert (words in text, "Hydration is the" in text) == (True, False)
     assert [each.id for each in await Queries(await instructor(room)).queries()] == ["Q1"]
@@ -63,6 +63,7 @@ async def test_not_understanding_gets_something_new_each_time_and_at_last_a_pers
     receipt = await reply(room, "[Send]")
     assert ("what is hydration" in receipt, "has shown me" in receipt) == (True, False)
     assert "Kneading is" in await reply(room, "[The section before]")
+    assert "term “Gluten”:" in await reply(room, "[Define “Gluten”]"), "another term comes only by its button"
 
 
 @pytest.mark.parametrize(("option", "is_offered"), [("", True), ("anon ", False)])
@@ -293,7 +294,7 @@ async def test_unsure_notes_wait_for_a_tap_if_the_message_may_be_about_handing_i
     room: Conversations,
 ) -> None:
     alan = await instructor(room)
-    notes = b"# Models\n\nAn open model of a bakery lets flour in and bread out."
+    notes = b"# Models\n\nAn open model of a bakery lets flour in, and shares its bread."
     file = await alan.upload("Models.md", "text/markdown", notes)
     await alan.post("publish-models", NewMaterial(title="Models", file=file))
     text = await reply(room, "/ask tutor the TA says she cant open my model, how do i share it")
