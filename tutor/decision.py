@@ -22,7 +22,7 @@ SURE_ODDS_MIN, RULE_ODDS_MIN = 0.5, 1.5
 syllabus has many sentences that nearly fit, and a wrong deadline does harm."""
 PARAGRAPH_ODDS_MIN = -1.0
 """Below this, the highlight may only have the words of the question, however likely it is."""
-UNCHECKED_ODDS = 1.5
+UNCHECKED_ODDS = 1.0
 """A sure answer needs so much more if the answer finder cannot check it."""
 CONTRADICTION_MIN = 2.0
 REPLY_WORDS_MAX = 260
@@ -100,7 +100,7 @@ def _is_sure(
         return False
     if _defines_something_else(query, best, highlight):
         return False
-    needed = RULE_ODDS_MIN if best.found.is_about_rules else SURE_ODDS_MIN
+    needed = RULE_ODDS_MIN if best.is_delicate else SURE_ODDS_MIN
     if finder is None:
         return _odds(best, highlight) >= needed + UNCHECKED_ODDS
     if _odds(best, highlight) < needed:

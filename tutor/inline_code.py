@@ -23,7 +23,7 @@ def fits_code(message: str, found: Found) -> bool:
     if error := error_terms(message):
         return not error.isdisjoint(terms(text))
     code, present = read_code_in_prose(message), set(terms(text))
-    is_close = found.similarity >= SIMILARITY_MIN and not present.isdisjoint(
+    is_close = (found.similarity or 0.0) >= SIMILARITY_MIN and not present.isdisjoint(
         terms(code.prose if code else message)
     )
     if code:

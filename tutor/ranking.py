@@ -31,6 +31,8 @@ ODDS_WEIGHT = 0.8
 """The weight of the reranker's log odds, which are added to the score of the search."""
 COVERAGE_WEIGHT, SIMILARITY_WEIGHT = 3.0, 4.0
 """The reranker rejects a paragraph that is on the subject but does not answer. These two make up for that."""
+GUESSED_SIMILARITY, GUESSED_PER_COVERAGE = 0.15, 0.4
+"""Without the index, the similarity is guessed from the coverage."""
 LENIENCE = 3.0
 """Added to the support of a rule, which students seldom ask for in the words of the syllabus, and in other
 languages, whose reranker gives lower log odds."""
@@ -76,6 +78,8 @@ class Ranked:
     """The log odds that the paragraph answers or contradicts the question, if the reranker has read it."""
     support: float = -math.inf
     """How related it is. This depends on the paragraph alone, so the best of several bad ones has little."""
+    is_delicate: bool = False
+    """It is about a rule, or in a language in which rules are not recognised."""
     highlight: Highlight | None = None
     """Only the best related paragraphs have one, and only these may be shown."""
 
@@ -124,7 +128,7 @@ class Ranker:
         read.sort(key=lambda each: -each.score)
         shown = 0
         for place, each in enumerate(read[:RELATED_MAX]):
-            needed = RULE_RIVAL_SUPPORT_MIN if each.found.is_about_rules else RIVAL_SUPPORT_MIN
+            needed = RULE_RIVAL_SUPPORT_MIN if each.is_delicate else RIVAL_SUPPORT_MIN
             is_rival = each.support >= needed and read[0].score - each.score <= RIVAL_GAP_MAX
             if is_rival or (each.is_related and not shown):
                 read[place] = replace(each, highlight=self._highlight(query, each.found, turn, stop))
@@ -133,8 +137,10 @@ class Ranker:
 
     def _ranked(self, found: Found, relevance: Relevance) -> Ranked:
         odds = max(relevance.of_paragraph, relevance.contradicts)
-        support = odds + COVERAGE_WEIGHT * found.coverage + SIMILARITY_WEIGHT * found.similarity
-        return Ranked(found, odds, support + LENIENCE * (found.is_about_rules or not self._is_english))
+        coverage, is_delicate = found.coverage, found.is_about_rules or not self._is_english
+        similarity = found.similarity or GUESSED_SIMILARITY + GUESSED_PER_COVERAGE * coverage
+        support = odds + COVERAGE_WEIGHT * coverage + SIMILARITY_WEIGHT * similarity
+        return Ranked(found, odds, support + LENIENCE * is_delicate, is_delicate)
 
     def _highlight(self, query: Query, found: Found, turn: FollowUp | None, stop: Stop) -> Highlight | None:
         """None if the student has had all of the paragraph's sentences as highlights."""

@@ -20,8 +20,6 @@ INTRODUCTION_WEIGHT = 2.7
 """For a paragraph that defines or spells out the asked term."""
 ERROR_COVERAGE = 0.5
 """The least coverage of a text that names the error in the message."""
-UNKNOWN_SIMILARITY = 0.2
-"""Assumed without the index. It is a little too low for a paragraph to count as close."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -29,8 +27,8 @@ class Found:
     paragraph: Paragraph
     score: float
     """Log odds against the other paragraphs, up to a constant."""
-    similarity: float
-    """How close its best window is to the question in meaning, up to 1."""
+    similarity: float | None
+    """How close its best window is to the question in meaning, up to 1. None without the index."""
     is_about_rules: bool
     """The question or the paragraph is about how the course is run, rather than about its subject."""
     coverage_of: Callable[[str], float]
@@ -71,7 +69,7 @@ def search(
     for at, each in enumerate(paragraphs):
         is_introduction = bool(term) and any(introduces(unit.in_context, term) for _, unit in each.units)
         score = fmean(fit[at] for fit in fits) + INTRODUCTION_WEIGHT * is_introduction
-        found.append(Found(each, score, meanings[0][at], rules[each.passage], coverage_of))
+        found.append(Found(each, score, meanings[0][at] or None, rules[each.passage], coverage_of))
     return sorted(found, key=lambda each: -each.score)
 
 
@@ -108,7 +106,7 @@ def _similarities(
 ) -> list[float]:
     similar = (index.similarities(text, passages) if index else Similarities({})).windows
     of_unit = {
-        (number, unit.start): similar.get((number, place), UNKNOWN_SIMILARITY)
+        (number, unit.start): similar.get((number, place), 0.0)
         for number, passage in enumerate(passages)
         for place, window in enumerate(windows(passage.text))
         for unit in window.units

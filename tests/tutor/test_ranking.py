@@ -91,9 +91,9 @@ def test_the_reranker_reads_a_limited_number_of_texts_for_every_type_of_question
     assert 0 < reranker.texts <= ROUNDS[-1] + 3 * SENTENCES_READ
 
 
-@pytest.mark.parametrize(("rival", "shown"), [(0.0, [REASON, FACT]), (-2.0, [REASON])])
+@pytest.mark.parametrize(("rival", "shown"), [(-1.0, [REASON, FACT]), (-3.0, [REASON])])
 def test_a_second_paragraph_must_be_clearly_related_by_itself(rival: float, shown: list[str]) -> None:
-    assert quoted(answer(scored(Yeast=1.5, Dough=rival), WHY, FACT, REASON)) == shown
+    assert quoted(answer(scored(Yeast=0.5, Dough=rival), WHY, FACT, REASON)) == shown
 
 
 @pytest.mark.parametrize("has_index", [False, True])
@@ -125,7 +125,7 @@ def test_a_sentence_with_the_words_of_a_why_is_sure_only_if_its_paragraph_explai
     ],
 )
 def test_the_rules_of_a_course_have_their_own_threshold(query: str, text: str, mode: Mode) -> None:
-    made = answer(scored(Monday=2.5), query, text)
+    made = answer(scored(Monday=2.0), query, text)
     assert (made.mode, quoted(made)) == (mode, [text])
 
 

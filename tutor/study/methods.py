@@ -53,7 +53,7 @@ def select_method(
     def fits(ranked: Ranked) -> bool:
         if ranked.is_related or _is_named(ranked.paragraph, asked):
             return True
-        if asking.index:
+        if ranked.found.similarity is not None:
             return ranked.found.similarity >= SIMILARITY_MIN
         return len(asked.intersection(terms(ranked.paragraph.text))) >= SHARED_TERMS_MIN
 
