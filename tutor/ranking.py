@@ -38,6 +38,7 @@ LENIENCE = 3.0
 languages, whose reranker gives lower log odds."""
 RIVAL_SUPPORT_MIN, RULE_RIVAL_SUPPORT_MIN, RIVAL_GAP_MAX = 3.0, 1.5, 4.0
 """A further paragraph needs this support, and a score that is at most so far behind the best."""
+REJECTED_ODDS = -3.0
 RELATED_MAX = 3
 SENTENCES_READ = 4
 """The reranker reads so many sentences of a related paragraph: those with most of the question's terms."""
@@ -125,6 +126,8 @@ class Ranker:
             read += map(self._ranked, batch, self._read(asked, texts, stop), strict=True)
             if any(each.odds >= CLEAR_ODDS for each in read):
                 break
+        if turn and turn.is_open:  # all paragraphs have the subject, so only the reranker can judge them
+            read = [replace(each, support=min(each.support, each.odds - REJECTED_ODDS)) for each in read]
         read.sort(key=lambda each: -each.score)
         shown = 0
         for place, each in enumerate(read[:RELATED_MAX]):

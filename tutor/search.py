@@ -70,7 +70,7 @@ def search(
         is_introduction = bool(term) and any(introduces(unit.in_context, term) for _, unit in each.units)
         score = fmean(fit[at] for fit in fits) + INTRODUCTION_WEIGHT * is_introduction
         found.append(Found(each, score, meanings[0][at] or None, rules[each.passage], coverage_of))
-    return sorted(found, key=lambda each: -each.score)
+    return sorted(found, key=lambda each: (-each.score, -passages[each.paragraph.passage].score))
 
 
 def _asked_terms(query: Query, turn: FollowUp | None) -> Collection[str]:

@@ -189,7 +189,7 @@ def test_a_follow_up_gets_a_line_only_about_the_subject_of_its_conversation(subj
     pipeline.short_answers = ShortAnswers(scripted, scripted)
     passages = notes(first, f"As a device, a {subject} is {ANSWER}.")
     made = pipeline.answer(Question("what kind of device is it", passages, turns=(turn,)), Stop())
-    assert (made.short_answer, bool(made.quotes)) == (line, bool(line))
+    assert (made.short_answer, made.mode is Mode.QUOTED) == (line, bool(line))
 
 
 @pytest.mark.parametrize("step", [None, Step(Study.OWN_RESULT)])

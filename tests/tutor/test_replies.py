@@ -28,7 +28,7 @@ pytestmark = pytest.mark.slow
 
 LAMPORT = "A Lamport clock is a counter that orders events without a physical clock."
 NEVER_SURE = FixedScores({"": Relevance(0.0)})
-VAGUE = "Does a leader handle client requests with a database?"
+VAGUE = "Is a leader the server that handles a fast database?"
 UNRELATED = "How does photosynthesis store energy?"
 JOINING = Passage(
     "M5",
@@ -178,7 +178,7 @@ def test_an_faq_entry_takes_one_place_among_the_passages_that_may_help() -> None
 
 
 def test_a_passage_that_is_close_in_meaning_may_help_although_it_is_unlikely_to_answer() -> None:
-    pipeline = Pipeline(FixedScores({"": Relevance(-2.2)}))
+    pipeline = Pipeline(FixedScores({"": Relevance(-3.0)}))
     question = Question("Lamport ticker?", (replace(CLOCKS, text=LAMPORT),))
     assert pipeline.answer(question, Stop()).text == NOT_COVERED
     pipeline.index = Index(WordEmbedder())

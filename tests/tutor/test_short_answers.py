@@ -23,6 +23,7 @@ from tutor.short_answer import ShortAnswers
 from tutor.types import Basis, Mode, Passage, Policy, Question
 
 QUESTION = Question("What is a Lamport clock?", COURSE)
+LINE = f"It is {ANSWER} without a physical clock."
 EVIDENCE = "Logical clocks: A Lamport clock is a counter that orders events without a physical clock."
 
 
@@ -36,7 +37,7 @@ def test_a_likely_draft_is_shown_above_unchanged_quotes() -> None:
     pipeline, writer = quoting({f"It is {ANSWER}. It is a clock.": SURE, "It is a physical clock.": UNSURE})
     answer = pipeline.answer(QUESTION, Stop())
     alone = Pipeline(WordBackend()).answer(QUESTION, Stop())
-    assert (answer.short_answer, answer.writer) == (f"It is {ANSWER}.", "scripted")
+    assert (answer.short_answer, answer.writer) == (LINE, "scripted")
     assert (answer.text, answer.quotes) == (alone.text, alone.quotes)
     assert writer.evidence == EVIDENCE.replace(ANSWER, f"« {ANSWER} »")
 
@@ -161,7 +162,7 @@ async def test_another_server_writes_the_same_short_answers_after_the_quotes(bef
         written = await stub.WriteShortAnswers(tutor_pb2.WriteShortAnswersRequest(bases=bases))
     at, short = quotes.slots[-1].offset, written.short_answers[-1]
     assert whole.answer == f"{quotes.answer[:at]}{short}\n\n{quotes.answer[at:]}"
-    assert (short, whole.sources, list(whole.slots)) == (f"It is {ANSWER}.", quotes.sources, [])
+    assert (short, whole.sources, list(whole.slots)) == (LINE, quotes.sources, [])
 
 
 def test_hints_have_no_short_answer() -> None:
@@ -180,9 +181,9 @@ def test_passages_that_may_help_have_no_short_answer() -> None:
 def test_each_part_of_a_reply_has_its_own_short_answer() -> None:
     message = replace(QUESTION, query=f"Who handles client requests? {QUESTION.query}")
     answer = quoting(LIKELY)[0].answer(message, Stop())
-    assert [part.short_answer for part in answer.parts] == ["", f"It is {ANSWER}."]
+    assert [part.short_answer for part in answer.parts] == ["", LINE]
     assert (answer.short_answer, answer.writer) == ("", "scripted")
-    assert answer.text.endswith(f"{QUESTION.query}\n\nIt is {ANSWER}.\n\n{answer.quotes[-1].text}")
+    assert answer.text.endswith(f"{QUESTION.query}\n\n{LINE}\n\n{answer.quotes[-1].text}")
 
 
 @pytest.fixture(scope="module")
@@ -301,4 +302,4 @@ def test_a_draft_that_has_begun_to_copy_is_completed_from_the_quote() -> None:
     marked = EVIDENCE.replace(ANSWER, f"« {ANSWER} »")
     assert [has_begun_to_copy(each, marked) for each in ("It is a counter", "It is a counter that")] == [0, 1]
     pipeline, _ = quoting({"It is a counter that": SURE})
-    assert pipeline.answer(QUESTION, Stop()).short_answer == f"It is {ANSWER} without a physical clock."
+    assert pipeline.answer(QUESTION, Stop()).short_answer == LINE

@@ -239,7 +239,7 @@ async def test_the_deadline_brings_a_lexical_answer_and_cancels_the_work(
         later = await stub.GetLLMAnswer(request(query), timeout=60)
     assert (answer.model, later.model) == ("words alone", "words")
     assert answer.mode == later.mode
-    assert 0.0 < answer.confidence < 1.0
+    assert (0.0 < answer.confidence < 1.0) == bool(answer.sources)
     assert [source.quote for source in answer.sources] == [source.quote for source in later.sources]
 
 

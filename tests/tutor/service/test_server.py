@@ -77,7 +77,7 @@ async def test_abstains_if_the_context_has_no_answer(stub: TutorServiceAsyncStub
 
 
 async def test_passages_that_may_help_are_sources_with_quotes(stub: TutorServiceAsyncStub) -> None:
-    response = await stub.GetLLMAnswer(request("Which king invented clocks in the middle ages?"), timeout=60)
+    response = await stub.GetLLMAnswer(request("Which king invented the Lamport clock?"), timeout=60)
     assert response.mode == tutor_pb2.ANSWER_MODE_ABSTAINED
     first = response.sources[0]
     sentence = "A Lamport clock is a counter that orders events without a physical clock."
