@@ -23,7 +23,7 @@ syllabus has many sentences that nearly fit, and a wrong deadline does harm."""
 PARAGRAPH_ODDS_MIN = -1.0
 """Below this, the highlight may only have the words of the question, however likely it is."""
 UNCHECKED_ODDS = 1.0
-"""A sure answer needs so much more if the answer finder cannot check it."""
+"""A sure answer needs so much more if neither the answer finder nor an instructor has checked it."""
 CONTRADICTION_MIN = 2.0
 REPLY_WORDS_MAX = 260
 """A reply that is not sure gets no further paragraph beyond this length."""
@@ -102,7 +102,7 @@ def _is_sure(
         return False
     needed = RULE_ODDS_MIN if best.is_delicate else SURE_ODDS_MIN
     if finder is None:
-        return _odds(best, highlight) >= needed + UNCHECKED_ODDS
+        return _odds(best, highlight) >= needed + UNCHECKED_ODDS * (not passages[highlight.passage].endorsed)
     if _odds(best, highlight) < needed:
         return False
     found = evidence_of(best, highlight).find_answer(finder, query.core)
