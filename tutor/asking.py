@@ -84,8 +84,9 @@ class Asking:
         as_turn = message.probability * later.selection.confidence
         if message.conversation.focus and as_turn >= (1 - message.probability) * first.selection.confidence:
             return [later]
-        # If the conversation has an answer too, a line of GPT-2 could be about the wrong subject.
-        return [replace(each, evidence=None) for each in alone] if later.selection.spans else alone
+        # If the conversation has another answer, a line of GPT-2 could be about the wrong subject.
+        is_clear = set(later.selection.spans[:1]) <= set(first.selection.spans)
+        return alone if is_clear else [replace(each, evidence=None) for each in alone]
 
     def reply(self, question: Question, results: Sequence[Result]) -> Answer:
         """Renders the results, with slots instead of short answers."""
