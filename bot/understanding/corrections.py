@@ -37,10 +37,13 @@ LISTS_OF_STUDENTS = {STUDENTS: {}, "outstanding": {"state": "outstanding"}, "beh
 """For each command, the conditions with which /students lists the same people."""
 _RETRACTING = words_of(
     "no nope nah not wrong sorry oops whoops mean meant instead rather actually mistake bad typo mixed "
-    "should supposed make correction wait nein nee nicht falsch falsche falscher falsches ups meinte meine "
+    "supposed correction wait nein nee nicht falsch falsche falscher falsches ups meinte meine "
     "gemeint statt stattdessen sondern lieber doch verwechselt vertippt"
 )
-_REPEATING = words_of("same forgot plus likewise ditto dasselbe gleiche vergessen")
+_PUTTING_RIGHT = re.compile(
+    r"\bmake (?:it|that|this)\b|(?:^|\b(?:it|that|this) )should\b|\bshould(?: have|'ve) been\b", re.IGNORECASE
+)
+_REPEATING = words_of("same forgot plus either neither likewise ditto dasselbe gleiche vergessen")
 _IN_EVERY_LIST = frozenset({"assignment", "section", "search"})
 
 
@@ -224,9 +227,8 @@ def _retracts(text: str, spans: Sequence[Span]) -> bool:
         word.text for word in split(text) if not any(each.start <= word.start < each.end for each in spans)
     }
     names_old = any(span.tag == OLD or span.fixed == "other" for span in spans)
-    return (names_old or not wording.isdisjoint(_RETRACTING)) and not (
-        wording & _REPEATING or addition_in(text)
-    )
+    is_wrong = names_old or wording & _RETRACTING or _PUTTING_RIGHT.search(text)
+    return bool(is_wrong) and not (wording & _REPEATING or addition_in(text))
 
 
 def _as_options(command: Command, words: Mapping[str, str], spans: Sequence[Span]) -> dict[str, str]:

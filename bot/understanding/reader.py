@@ -201,7 +201,7 @@ class Reader:
         allowed = {name for name, intent in intents().items() if chat.roles & intent.roles}
         guess = Guess(tagged.whole(allowed), is_staff)
         usual = sum(word.text in frequent_words() for word in tagged.inputs.words if word.text.isalpha())
-        return usual > 1 and guess.probability_of(NONE, QUESTION) < 1 / 2 and not guess.may_have_password
+        return usual > 1 and guess.starts_command and not guess.may_have_password
 
     async def card(self, chat: Chat, dialog: Dialog) -> Reply | None:
         return await cards.card_for(chat, dialog)

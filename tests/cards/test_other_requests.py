@@ -50,7 +50,7 @@ async def fault_at_open_dialog(course, chat):
     try:
         replies = await course.play(f"{chat}: {line}")
         if any(each.data.startswith("useline:") for each in buttons(replies)):
-            replies = await course.press(chat, buttons(replies)[0])
+            replies = await course.press(chat, buttons(replies)[command.takes_any_text])
         state = course.store.load(chat)
         if not (state.dialog and state.dialog.command == meant):
             return f"/{dialog.command} at “{dialog.asking}” has swallowed it: {replies[-1].text.plain[:200]}"
@@ -145,6 +145,33 @@ async def test_a_password_that_reads_like_a_request_needs_one_tap_and_is_not_sto
         assert password not in str((replies, course.store.load("root")))
         await course.play("root: [It is the password]")
         assert await course.classroom.client.login("niklaus", password)
+
+
+async def test_a_passphrase_is_taken_at_once():
+    phrases = (
+        "the blue house on my street",
+        "not on my watch 42",
+        "thank you for the music",
+        "two more for the road",
+        "it was the best of times",
+        "no time to die 007",
+        "my cat is in the garden",
+    )
+    async with mid_term() as course:
+        await course.play("ada: /whoami")
+        before, asked = course.store.load("ada"), []
+        for phrase in phrases:
+            replies = await course.play(f"ada: /password | {phrase}")
+            asked += [phrase for each in buttons(replies) if each.label == "Use it as a new message"]
+            course.store.save("ada", before)
+        assert not asked
+
+
+async def test_the_first_button_keeps_a_personal_message_from_the_assistants():
+    async with mid_term() as course:
+        replies = await course.play("ada: /personal | I need two more days for Diary")
+        replies = await course.press("ada", buttons(replies[-1:])[0])
+        assert "Assistants and classmates never see it" in replies[-1].text.plain
 
 
 async def test_files_with_a_request_are_not_ignored():

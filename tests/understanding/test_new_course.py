@@ -31,6 +31,10 @@ async def test_each_person_gets_their_own_user_name(admin: Person, say: Say) -> 
         "[display_name: Ann Lee], username al": "al",
         "account [display_name: al] for [display_name: Ann Lee]": "al",
         "[display_name: Ann Lee], who needs a login now": "ann.lee",
+        "[display_name: Ann Lee] and send me her login link": "ann.lee",
+        "[display_name: Ann Lee] with login details": "ann.lee",
+        "[display_name: Ann Lee and Bo Park] (al@x.example, bp@x.example)": "al bp",
+        "al@x.example and bp@x.example, [display_name: Ann Lee and Bo Park]": "al bp",
         "al@x.example [display_name: Ann Lee]": "al",
     }
     for people, usernames in meant.items():
@@ -48,6 +52,17 @@ async def test_an_address_is_stored_and_nobody_gets_a_second_account(admin: Pers
     assert "E-mail: al@x.example" in shown and "Role: assistant" in shown
     assert "E-mail" not in await admin.say("/users bo.park")
     assert "already a user al" in await say("adduser", "add [display_name: Ann Lee]", admin)
+
+
+@pytest.mark.slow
+async def test_an_address_that_may_be_somebody_else_s_is_not_stored(admin: Person, say: Say) -> None:
+    for people in (
+        "[display_name: Ann Lee] al@x.example and Bo bp@x.example",
+        "[display_name: Ann Lee, Bo Park and Cy Roe], al@x.example, bp@x.example",
+    ):
+        card = await say("adduser", f"add [role=student: students] {people}", admin)
+        assert "E-mail" not in card and "User name: ann.lee" in card, card
+        await admin.say("/cancel")
 
 
 @pytest.mark.slow
@@ -89,6 +104,11 @@ async def test_a_zone_is_named_by_a_place(staff: Person, say: Say) -> None:
         ("all quizzes", "5 6"),
         ("the exams", "7"),
         ("all journals", ""),
+        ("every journal", ""),
+        ("a reflection", ""),
+        ("every one of the problem sets", "1 2 3"),
+        ("every due date", "1 2 3 4 5 6 7"),
+        ("everything", "1 2 3 4 5 6 7"),
         ("all assignments", "1 2 3 4"),
         ("all deadlines", "1 2 3 4 5 6 7"),
     ],
@@ -97,6 +117,20 @@ def test_a_family_has_only_its_members(typed: str, meant: str) -> None:
     titles = "Problem set 1|Problem set 2|Problem set 3|Weekly check-in 2|Reading quiz 2|Syllabus quiz|Exam 2"
     items = [Item(str(at), title, due_in=at - 1.5) for at, title in enumerate(titles.split("|"), 1)]
     assert family(typed, items) == meant.split()
+
+
+def test_only_the_number_after_the_noun_counts() -> None:
+    titles = ["Lab 1: Two pointers", "Lab 2", "Week 9 lab 3", "Lab 7, part 2", "Week 2 lab 8"]
+    assert family("labs 2 to 3", [Item(title, title) for title in titles]) == ["Lab 2", "Week 9 lab 3"]
+
+
+@pytest.mark.slow
+async def test_a_release_of_unknown_work_is_not_for_all(staff: Person, say: Say) -> None:
+    for work in "all journals", "every journal", "everything", "all draft grades":
+        await say("release", f"release [item=all: {work}]")
+        words = staff.course.begun[-1].words if staff.state.dialog is None else staff.state.dialog.words
+        assert (words.get("item") == "*") != ("journal" in work), work
+        await staff.say("/cancel")
 
 
 @pytest.mark.slow
@@ -160,6 +194,9 @@ async def test_a_series_gets_a_date_for_each_member(staff: Person, say: Say) -> 
         "[title: labs 2] to 4 are due [due: every Friday]": "Lab 2 20 Nov, Lab 3 27 Nov, Lab 4 4 Dec",
         "[title: two journals], every other week from [due: 9 Nov]": "Journal 1 9 Nov, Journal 2 23 Nov",
         "[title: Exercises 1-5] due [due: 9 Nov]": "Exercises 1-5 9 Nov",
+        "[title: Exercises 1-5] due [due: 9 Nov], in a few days": "Exercises 1-5 9 Nov",
+        "[title: Exercises 1-5] due [due: 9 Nov], in a week, for every student": "Exercises 1-5 9 Nov",
+        "[title: sheets 1-2], due on Mondays from [due: 9 Nov]": "Sheet 1 9 Nov, Sheet 2 16 Nov",
     }
     for work, members in meant.items():
         card = await say("newassignment", f"{work}, [points: 20] points")

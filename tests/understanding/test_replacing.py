@@ -46,6 +46,11 @@ async def extensions(staff: Person) -> dict[str, int]:
         (["the same for [student: Carmen]"], {"A3 bilal": 20, "A3 carmen": 20}),
         (["and for [student: Carmen]"], {"A3 bilal": 20, "A3 carmen": 20}),
         (["sorry, [student: Carmen] too"], {"A3 bilal": 20, "A3 carmen": 20}),
+        (["[student: Carmen] is not done either"], {"A3 bilal": 20, "A3 carmen": 20}),
+        (["[student: Carmen] should get one"], {"A3 bilal": 20, "A3 carmen": 20}),
+        (["make one for [student: Carmen]"], {"A3 bilal": 20, "A3 carmen": 20}),
+        (["that should be [student: Carmen]"], {"A3 carmen": 20}),
+        (["make it [due: two days]"], {"A3 bilal": 19}),
         (["and [student: Amara]", FOR_CARMEN], {"A3 bilal": 20, "A3 carmen": 20}),
         (["sorry, [student: Carmen] should have until [due: 25 Nov]"], {"A3 bilal": 20, "A3 carmen": 25}),
         (["and [due: two more days]"], {"A3 bilal": 22}),
@@ -81,6 +86,17 @@ async def test_points_move_to_the_right_student(staff: Person, say: Say) -> None
     await staff.press("Save 15")
     assert "14 / 20" in await staff.say("/submissions S2")
     assert "15 / 20" in await staff.say("/submissions S3")
+
+
+async def test_the_other_grades_of_a_list_stay(staff: Person, say: Say) -> None:
+    both = "[submission.student: Amara] and [submission.student: Bilal]"
+    await say("grade", f"[points: 11] for {both} on [submission.assignment: Clocks on paper]")
+    await staff.press("Confirm")
+    await say("correction", f"sorry, I meant {both.replace('Bilal', 'Carmen')}")
+    assert "Points: 16 → 11" in await staff.press("Confirm")
+    await staff.press("Confirm")
+    for number, points in (1, 11), (2, 14), (3, 11):
+        assert f"{points} / 20" in await staff.say(f"/submissions S{number}")
 
 
 async def test_another_change_of_another_assignment_takes_nothing_over(staff: Person, say: Say) -> None:

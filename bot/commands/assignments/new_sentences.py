@@ -29,7 +29,9 @@ _HOURS = re.compile(
 )
 _EVERY = re.compile(r"(?:every|each|jeden|weekly on) (?:other |second )?", re.IGNORECASE)
 _WEEKLY = re.compile(
-    r"\b(?:every|each \w+(?:day|eek)|weekly|a week|jeden?|wöchentlich)\b|days\b", re.IGNORECASE
+    r"\b(?:(?:every|each|jeden?) (?:mon|tue|wed|thu|fri|sat|sun|week|woche|\w+tag|mittwoch)"
+    r"|weekly|(?:one|once) (?:a|per) week|wöchentlich|\w+days)",
+    re.IGNORECASE,
 )
 _FORTNIGHTLY = re.compile(r"every (?:other|second|two|2)|biweekly|fortnight|alle (?:zwei|2)", re.IGNORECASE)
 

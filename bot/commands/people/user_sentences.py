@@ -13,6 +13,7 @@ lazy from bot.understanding.values.slot import Job, Row
 _ADDRESS = re.compile(r"(?<![\w.+-])[\w.+-]+@[\w-]+(?:\.[\w-]+)+")
 _LABELLED = re.compile(
     r"(?<!\ba )(?<!\bno )\b(?i:user ?name|login|netid|benutzername|account(?= \S+ for ))(?: is|:)? "
+    r"(?!(?:links?|codes?|details|data|info|credentials|too|please)\b)"
     r"([a-z][\w.-]*\w)(?=[,;)]|\.?$| for | and )"
 )
 _NAME = re.compile(r"\b(?!and |und )\w(?:(?! (?:and|und|&) )[^,;\n<(|])*(?<=[\w.])")
@@ -37,10 +38,16 @@ async def with_each_person(probe: Probe, spans: list[Span]) -> list[Span]:
 
 
 def _logins_of(job: Job, name: str) -> list[str]:
-    """The user names and addresses after the name, or before it if the sentence begins with one."""
+    """The user names and addresses after the name, or before it if the sentence begins with one. If there
+    are as many as names, they are in the same order."""
     spans = [span for span in job.spans if span.tag in {"username", "display_name"}]
-    if sum(span.tag == "display_name" for span in spans) < 2:
-        return [job.source.typed(span) for span in spans if span.tag == "username"]
+    names, logins = (
+        [job.source.typed(span) for span in spans if span.tag == tag] for tag in ("display_name", "username")
+    )
+    if len(names) < 2:
+        return logins
+    if len(names) == len(logins) and len({"@" in login for login in logins}) == 1:
+        return [login for owner, login in zip(names, logins, strict=True) if owner == name]
     owner, found = "", []
     for span in reversed(spans) if spans[0].tag == "username" else spans:
         if span.tag == "display_name":
@@ -70,6 +77,8 @@ async def add_username(job: Job, row: Row) -> None:
     if name.islower():
         row["display_name"] = name.title()
     logins = sorted(_logins_of(job, name), key=lambda login: "@" in login)
+    if sum("@" in login for login in logins) > 1:  # somebody else could sign in with a wrong one
+        logins = []
     if not logins and (_keeps_username(job, name) or name == job.source.words.get("display_name")):
         return
     if not logins:

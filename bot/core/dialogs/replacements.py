@@ -4,11 +4,12 @@ One card shows the undo and the new write. They are two writes, and the undo com
 concern the same values. If either fails, a button offers what is missing.
 """
 
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 
 from bot.core.bad_values import BadValue
-from bot.core.chat_state import Dialog, Replaced
+from bot.core.chat_state import Batch, Dialog, Replaced
 from bot.core.command import Command
 from bot.core.declarations.confirmation import PREPARED
 from bot.core.dialogs.cards import Cards
@@ -62,10 +63,11 @@ class Replacements:
             # The user has agreed to the undo, so what that alters in the new write needs no further card.
             with suppress(BadValue, LmsError):
                 new = await self._redrawn(command, new)
+        elif new.batch and await self._has_outdated_row(command, new.batch):
+            new = _anew(command, new, steps.rows_of(command, new))
         await self._advance(new)
         if chat.outcome.is_last_refused:
-            first = replace(steps.next_row(new, None), words=replaced.rows[0], unused=())
-            first = steps.with_rows(command, first, replaced.rows)
+            first = _anew(command, new, replaced.rows)
             await self._offer(_("Your earlier change is undone."), _("Make it again"), first)
 
     async def _redrawn(self, command: Command, dialog: Dialog) -> Dialog:
@@ -73,9 +75,23 @@ class Replacements:
         self._chat.running = dialog
         return (await Cards(self._chat, {}).draw(command, dialog)).dialog
 
+    async def _has_outdated_row(self, command: Command, batch: Batch) -> bool:
+        """The undo has also taken back the rows that stay. They would be refused, so they need a new card."""
+        for row in batch.checked:
+            self._chat.running = row
+            drawn = await Cards(self._chat, {}).draw(command, row)
+            if drawn.rejected or drawn.dialog.effects != row.effects:
+                return True
+        return False
+
     async def _offer(self, text: str, label: str, dialog: Dialog) -> None:
         self._chat.running = None
         await self._replies.refuse(text, repeatable.button(self._chat, label, dialog))
+
+
+def _anew(command: Command, dialog: Dialog, rows: Sequence[Mapping[str, str]]) -> Dialog:
+    first = replace(steps.next_row(dialog, None), words=dict(rows[0]), unused=())
+    return steps.with_rows(command, first, rows)
 
 
 def _undo(dialog: Dialog, replaced: Replaced) -> Dialog:

@@ -188,7 +188,7 @@ class DialogLines:
         elif is_short(line) and confirms(line.partition(" ")[0].rstrip(","), command):  # "yes, send it"
             await self._answer(dialog, line, best)
         elif text and self._is_undecided(dialog, best):
-            await self._ask_which(_("Add it to the text"), best)
+            await self._ask_which(command, _("Add it to the text"), best)
         elif text:
             await self.answers.add_paragraph(steps.without_prepared(dialog), text, line)
         elif best.sense is Sense.ANSWER and word_count(line) > 1:
@@ -215,7 +215,7 @@ class DialogLines:
             self.conversation.state = replace(self.conversation.state, dialog=None)
             await self.guesses.follow(best)
         elif is_phrase and self._is_undecided(dialog, best):
-            await self._ask_which(_("Use it as my answer"), best)
+            await self._ask_which(self._registry.commands[dialog.command], _("Use it as my answer"), best)
         else:
             await self.answers.handle(dialog, line)
 
@@ -262,10 +262,12 @@ class DialogLines:
         is_request = is_clear and (has_order or any(map(is_item_id, values)))
         return is_request and _is_other_request(dialog, reading, SURE) and not self._incoming.chosen_prompt
 
-    async def _ask_which(self, label: str, request: Reading) -> None:
-        """The dialog can take the line, but it is surely worded as a request. So one tap decides."""
+    async def _ask_which(self, command: Command, label: str, request: Reading) -> None:
+        """The dialog can take the line, but it is surely worded as a request. So one tap decides. A personal
+        message comes first, because the request may have more readers."""
         as_answer = held_lines.hold(self.conversation, label, self.conversation.prompts[-1])
-        await self.runner.send(MAY_BE_REQUEST, self.guesses.button(request), as_answer)
+        buttons = [self.guesses.button(request), as_answer]
+        await self.runner.send(MAY_BE_REQUEST, *reversed(buttons) if command.takes_any_text else buttons)
 
     async def _answer_as_read(self, dialog: Dialog, asked: Arg, line: str, reading: Reading) -> None:
         others = {name: word for name, word in reading.words.items() if name != asked.name}

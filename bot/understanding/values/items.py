@@ -17,7 +17,7 @@ from bot.understanding.tags import EXCEPT, REFERENCES, Span
 from bot.understanding.values import names
 from bot.understanding.values.catalog import NEWEST, TEXT_CHARACTERS_COMPARED, Entry, entries
 from bot.understanding.values.dates import days_meant
-from bot.understanding.values.families import family, titled_family
+from bot.understanding.values.families import family, is_any_work, titled_family
 from bot.understanding.values.number_words import read_position
 from bot.understanding.values.people import full_names, people_in, without_excluded
 from bot.understanding.values.slot import Slot, Source, records
@@ -122,8 +122,9 @@ def _is_limited(slot: Slot, typed: str) -> bool:
     """Whether "all" has an exception, or means a family."""
     if slot.job.tagged(EXCEPT) or kinds_in(typed) - GENERAL:
         return True
-    items = assignment_items(slot.job.source)
-    return slot.arg.required and bool(titled_family(typed, items) or re.search(r"\d", typed))
+    is_named = titled_family(typed, assignment_items(slot.job.source)) or re.search(r"\d", typed)
+    is_unknown = "A" in slot.meaning.letters and not (kinds_in(typed) or is_any_work(typed))
+    return slot.arg.required and bool(is_named or is_unknown)
 
 
 def _is_search(slot: Slot) -> bool:
