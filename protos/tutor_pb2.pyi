@@ -618,7 +618,9 @@ class GetLLMAnswerResponse(_message.Message):
     answer: _builtins.str
     """For a quoted answer: the short answer, if there is one, an empty line, and the quotes."""
     model: _builtins.str
-    """The models that were used, separated by ", "; "words alone" if the deadline left no time for one."""
+    """The models that were used, separated by ", "; "words alone" if the deadline left no time for one.
+    The last entry is "still loading" while the tutor downloads or loads the models for short answers.
+    """
     mode: Global___AnswerMode.ValueType
     confidence: _builtins.float
     """The estimated probability that the answer is right, 0 to 1."""
@@ -728,7 +730,7 @@ class ShortAnswerBasis(_message.Message):
     confidence: _builtins.float
     """The estimated probability that the quote answers."""
     lead: _builtins.float
-    """How far the quote is ahead of the best one elsewhere, in log odds."""
+    """Always 0 in a slot, and not used."""
     def __init__(
         self,
         *,

@@ -84,8 +84,9 @@ class Asking:
         as_turn = message.probability * later.selection.confidence
         if message.conversation.focus and as_turn >= (1 - message.probability) * first.selection.confidence:
             return [later]
-        # If the conversation has another answer, a line of GPT-2 could be about the wrong subject.
-        is_clear = set(later.selection.spans[:1]) <= set(first.selection.spans)
+        # If the conversation has another answer or none, a line of GPT-2 could be about the wrong subject.
+        spans = later.selection.spans
+        is_clear = spans[0] in first.selection.spans if spans else message.probability < 1 / 2
         return alone if is_clear else [replace(each, evidence=None) for each in alone]
 
     def reply(self, question: Question, results: Sequence[Result]) -> Answer:
@@ -146,13 +147,18 @@ class Asking:
         if (subject := subject_to_explain(query.core)) and len(query.text) <= 2 * len(query.core):
             asked = replace(_what_is(subject), is_about_task=query.is_about_task)
         ranking = self.rank(asked, passages, turn)
+        finder = None if self._is_foreign(asked, passages) else self.finder
         if sides := compared(query.text) or compared(query.core):
             names = complete_names(sides, passages)
             selection = select_comparison(
-                query, names, passages, ranking, lambda name: self.result(_what_is(name), passages).selection
+                query,
+                names,
+                passages,
+                ranking,
+                finder,
+                lambda name: self.result(_what_is(name), passages).selection,
             )
             return Result(query, ranking, selection, turn)
-        finder = None if self._is_foreign(asked, passages) else self.finder
         selection = decide(asked, passages, ranking, finder, turn)
         if not selection.spans:
             return Result(query, ranking, selection, turn)

@@ -3,9 +3,11 @@
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 
-from tutor.decision import SURE_ODDS_MIN, quoting, related_in
+from tutor.backends.base import Relevance
+from tutor.decision import is_sure, quoting, related_in
+from tutor.drafting import Finder
 from tutor.keywords import terms
-from tutor.ranking import Ranking
+from tutor.ranking import Highlight, Ranking
 from tutor.selection import Selection, joined, spans_of
 from tutor.types import Passage
 from tutor.wording import Query
@@ -16,6 +18,7 @@ def select_comparison(
     names: Sequence[str],
     passages: Sequence[Passage],
     ranking: Ranking,
+    finder: Finder | None,
     define: Callable[[str], Selection],
 ) -> Selection:
     """`define` answers the question what a name means. The reply is sure only if it has both sides."""
@@ -31,8 +34,14 @@ def select_comparison(
                     break
                 marks += spans_of(first[0], [first[1]])
         else:
-            both = quoting(passages, ranking, [(each, highlight)])
-            return replace(both, spans=joined(passages, marks), is_sure=each.odds >= SURE_ODDS_MIN)
+            # Neither sentence answers alone, so they are judged as one, with their paragraph's log odds.
+            spans = joined(passages, marks)
+            text = " ".join(passages[span.passage].text[span.start : span.end] for span in spans)
+            both = Highlight(
+                highlight.passage, replace(highlight.unit, text=text, lead=None), Relevance(each.odds)
+            )
+            quoted = quoting(passages, ranking, [(each, highlight)])
+            return replace(quoted, spans=spans, is_sure=is_sure(query, passages, each, both, finder))
     definitions = [found for name in names if (found := define(name)).is_sure]
     if len(definitions) < len(names):
         return quoting(passages, ranking, related) if related or not definitions else _unsure(definitions[0])

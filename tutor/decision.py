@@ -40,7 +40,7 @@ def decide(
     best, highlight = related[0]
     if highlight.relevance.contradicts >= CONTRADICTION_MIN and not (turn or is_yes_no(query.core)):
         return replace(quoting(passages, ranking, related[:1]), corrects=True)
-    if _is_sure(query, passages, best, highlight, finder):
+    if is_sure(query, passages, best, highlight, finder):
         # Another place may state the exception to a rule.
         others = [each for each in related[1:] if best.found.is_about_rules and _odds(*each) >= RULE_ODDS_MIN]
         return replace(quoting(passages, ranking, [related[0], *others], conversation), is_sure=True)
@@ -92,7 +92,7 @@ def evidence_of(ranked: Ranked, highlight: Highlight) -> Evidence:
     return Evidence(ranked.paragraph.section.heading, highlight.unit.in_context, ranked.found.is_about_rules)
 
 
-def _is_sure(
+def is_sure(
     query: Query, passages: Sequence[Passage], best: Ranked, highlight: Highlight, finder: Finder | None
 ) -> bool:
     """The models cannot read a program, so only an instructor's answer is sure for one."""

@@ -80,7 +80,7 @@ def select_first_example(subject: str, passages: Sequence[Passage], about: Selec
     """Selects an example beside the text `about` the subject. Without one, that text may help."""
     for span in about.spans[:1]:
         start = passages[span.passage].offset + span.start
-        turn = Turn(subject, (Place(passages[span.passage].material_id, start, start + 1),), is_sure=True)
+        turn = Turn(subject, (Place(passages[span.passage].material_id, start, start + 1),), about.is_sure)
         if (example := select_example(Conversation([turn], passages), move_called(EXAMPLE))).spans:
             return example
     return replace(about, is_sure=False)

@@ -22,7 +22,8 @@ def select_more(conversation: Conversation) -> Selection:
     best = max(unread_paragraphs(conversation), key=value, default=None)
     if best is None or value(best) < VALUE_MIN:
         return NOTHING
-    return Selection(best.spans(conversation.passages), conversation.closeness(*best.units[0]))
+    closeness = conversation.closeness(*best.units[0])
+    return Selection(best.spans(conversation.passages), closeness, conversation.is_focus_sure)
 
 
 def unread_paragraphs(conversation: Conversation) -> list[Paragraph]:

@@ -92,6 +92,13 @@ def test_a_quote_that_is_only_the_best_sentence_has_no_marks() -> None:
     assert quoted(f"«{TEN_WORDS}»") == [TEN_WORDS]
 
 
+def test_a_paragraph_beyond_the_limit_is_cut_around_the_mark() -> None:
+    items = [f"{number}. {TEN_WORDS}" for number in range(1, 10)]
+    (quote,) = quoted(f"{prose(130)} «It needs these steps:»\n" + "\n".join(items))
+    assert "«It needs these steps:»" in quote
+    assert WORDS_MAX - 20 < word_count(quote) <= WORDS_MAX
+
+
 def test_the_limit_also_holds_without_spaces() -> None:
     other = "山上的早晨可能会下雨" * 6 + "。"
     (quote,) = quoted(f"{other * 5}«实验室九点开门。»{other * 5}")

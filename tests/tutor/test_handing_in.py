@@ -7,7 +7,7 @@ from tests.tutor.conftest import WordEmbedder
 from tutor.cancellation import Stop
 from tutor.index import Index
 from tutor.study.handing_in import without_notes
-from tutor.types import Passage, Question, Study
+from tutor.types import Passage, Question, Step, Study
 
 NOTES = Passage("M1", "Wolves", "", "Rank", "Submission is missing in young wolves of a large pack.", 1.0)
 RULE = Passage("Q1", "", "", "", "If your submission is missing, send it by mail.", 1.0, endorsed=True)
@@ -35,3 +35,11 @@ def test_a_later_turn_stays_in_its_private_conversation(continues: bool) -> None
     question = Question("my submission is missing", (NOTES,))
     answer = without_notes(Index(WordEmbedder()), question, [], continues=continues)
     assert (answer.study, answer.continues) == (Study.HANDING_IN, continues)
+
+
+def test_a_rule_on_handing_in_comes_without_steps_for_studying() -> None:
+    text = "If the upload of your homework fails, send it by email to the instructor."
+    rule = Passage("M2", "Syllabus", "", "Homework", text, 1.0)
+    question = Question("my upload fails", (rule,), step=Step(Study.HANDING_IN))
+    answer = pipeline_of_words().answer(question, Stop())
+    assert (bool(answer.quotes), answer.next_steps) == (True, ())

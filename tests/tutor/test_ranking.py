@@ -193,13 +193,78 @@ def test_a_follow_up_gets_a_line_only_about_the_subject_of_its_conversation(subj
 
 
 @pytest.mark.parametrize("step", [None, Step(Study.OWN_RESULT)])
-@pytest.mark.parametrize("other", ["6", "10", "0.5", "$40", "7%"])
+@pytest.mark.parametrize("other", ["6", "10", "0.5", "$40", "7%", "-5", "h = −5", "6 (see above)"])
 def test_a_students_own_result_gets_no_number_of_an_example(step: Step | None, other: str) -> None:
     method = "The hydration of a dough is its water / 100 g of flour. Bakers weigh both."
     question = Question("I got 8 for the hydration of my dough", (), step=step)
     passages = notes(f"{method} The hydration of this dough is {other} here.")
     made = Pipeline(None).answer(replace(question, passages=passages), Stop())
     assert (made.study, made.text) == (Study.OWN_RESULT, method)
+
+
+@pytest.mark.parametrize(
+    ("message", "is_result"),
+    [
+        ("I got 12 loaves for 4 bakers, is that right?", True),
+        ("I get why 2PC blocks, but what does 3PC add?", False),
+        ("I get that 2PC blocks", False),
+        ("I got 2 questions. Why does dough rise?", False),
+        ("I got 45 on the final, is there a retake?", False),
+        ("why do I get 0 if I divide two integers", False),
+        ("why did I get 7?", False),
+    ],
+)
+def test_a_number_does_not_turn_a_question_into_an_own_result(message: str, is_result: bool) -> None:
+    assert (answer(None, message, FACT).study is Study.OWN_RESULT) == is_result
+
+
+def with_finder(reranker: Reranker, found: float = 10.0) -> Pipeline:
+    pipeline, scripted = Pipeline(reranker), Scripted(LIKELY, found)
+    pipeline.short_answers = ShortAnswers(scripted, scripted)
+    return pipeline
+
+
+@pytest.mark.parametrize("message", ["ticker vs timer", "give me an example of a ticker"])
+@pytest.mark.parametrize(("found", "mode"), [(10.0, Mode.QUOTED), (-10.0, Mode.ABSTAINED)])
+def test_the_answer_finder_vetoes_a_comparison_and_an_example(message: str, found: float, mode: Mode) -> None:
+    passages = notes(f"Unlike a timer, a ticker is {ANSWER}. Suppose a turnstile counts guests.")
+    made = with_finder(scored(Unlike=5.0), found).answer(Question(message, passages), Stop())
+    assert (made.mode, bool(made.quotes)) == (mode, True)
+
+
+def test_a_comparison_of_rules_has_their_threshold() -> None:
+    made = answer(scored(Monday=1.0), "exam vs quiz", "The exam is on Monday, after the quiz.")
+    assert (made.mode, bool(made.quotes)) == (Mode.ABSTAINED, True)
+
+
+@pytest.mark.parametrize("is_sure", [False, True])
+def test_reading_on_is_only_as_sure_as_the_last_answer(is_sure: bool) -> None:
+    turn = Turn("when does dough rise slowly", (Place("M1", 0, len(FACT)),), is_sure)
+    made = answer(None, "tell me more", f"{FACT} {REASON}", turn=turn)
+    assert (made.mode is Mode.QUOTED, quoted(made)) == (is_sure, [REASON])
+
+
+@pytest.mark.parametrize("message", ["and what is the device?", "so which kind of device is needed then"])
+def test_a_follow_up_without_a_pronoun_gets_no_line_about_another_subject(message: str) -> None:
+    first = "A Lamport clock was described in 1978, and needed no new kind of device."
+    turn = Turn("when was the Lamport clock described", (Place("M1", 0, len(first)),), is_sure=True)
+    passages = notes(first, f"The kind of device needed in a turnstile is {ANSWER}.")
+    made = with_finder(scored(counter=9.0)).answer(Question(message, passages, turns=(turn,)), Stop())
+    assert not made.short_answer
+
+
+@pytest.mark.parametrize(("message", "quotes"), [("Which exam box?", [RED, BLUE]), ("Which box?", [RED])])
+def test_a_second_likely_answer_is_quoted_for_a_rule(message: str, quotes: list[str]) -> None:
+    assert quoted(answer(scored(red=6.0, blue=3.0), message, RED, BLUE)) == quotes
+
+
+def test_the_paragraph_that_introduces_a_term_comes_before_a_mention_and_code() -> None:
+    texts = (
+        "gluten <- mix(1, 2) + 3 * x - y / 4",
+        "Rye flour has very little gluten.",
+        "This net of proteins is called gluten.",
+    )
+    assert quoted(answer(None, "what does gluten mean", *texts))[0] == texts[-1]
 
 
 @pytest.mark.slow

@@ -120,8 +120,8 @@ def text_violations(request: tutor_pb2.ScoreTextsRequest) -> dict[str, str]:
 def basis_violations(request: tutor_pb2.WriteShortAnswersRequest) -> dict[str, str]:
     if not 0 < len(request.bases) <= MAX_TEXTS:
         return {"bases": f"must be 1 to {MAX_TEXTS}"}
-    if not all(0.0 <= each.confidence <= 1.0 and math.isfinite(each.lead) for each in request.bases):
-        return {"bases": "must have a confidence of 0 to 1, and a finite lead"}
+    if not all(0.0 <= each.confidence <= 1.0 for each in request.bases):
+        return {"bases": "must have a confidence of 0 to 1"}
     texts = [text for each in request.bases for text in (each.question, each.heading, each.text)]
     return list_violations("bases", texts, characters=INDEXED_CHARS_MAX)
 

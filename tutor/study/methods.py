@@ -13,7 +13,7 @@ from tutor.ranking import Ranked
 from tutor.selection import Span, spans_of
 from tutor.types import Passage
 from tutor.units import Unit, units
-from tutor.wording import RULE_TERMS, Query, brings_own_problem
+from tutor.wording import RULE_TERMS, Query, brings_own_problem, is_full_question
 
 SIMILARITY_MIN = 0.42
 """The reranker has learnt questions, and rejects the method for many tasks. So this similarity is enough."""
@@ -26,13 +26,16 @@ READ_WORDS_MAX = 60
 EXAM_SENTENCES_MAX = 3
 
 _NUMBER = re.compile(r"(?<![\w.^])\d[\d.,]*(?<![.,])")
-_IN_FORMULA = re.compile(r"(?<=[−+*/×·^(-]) ?(?:\d|10+)\b(?![.,]\d)|\b(?:\d|10+)(?= ?[−+*/×·^(-]|[a-zα-ω])")
-"""A single digit or a power of ten beside an operator. Other numbers are results."""
+_IN_FORMULA = re.compile(
+    r"(?:[+*/×·^(] ?|[−-] |(?<=[^\s=])[−-])(?:\d|10+)\b(?![.,]\d)|\b(?:\d|10+)(?= ?[−+*/×·^-]|[(a-zα-ω])"
+)
+"""A single digit or a power of ten beside an operator, which a sign is not. Other numbers are results."""
 _OWN_RESULT = re.compile(
-    r"(?:^|[.,;:] |\b(?:but|so|and|why did|why do) )(?:i (?:got|get|calculated|computed|keep getting)"
-    r"|my (?:result|answer) (?:is|was))(?: [a-z]+){0,3} [-−$]?\d(?![\d.,]* ?(?:points?|out of|/|error))",
+    r"(?:^|[.,;:] |\b(?:but|so|and) )(?:i (?:got|get|calculated|computed|keep getting)"
+    r"|my (?:result|answer) (?:is|was))(?: [a-z]+){0,3} [-−$]?\d++\b(?![\d.,]* ?(?:points?|out of|/|error))",
     re.IGNORECASE,
 )
+_ASKS_FOR_CHECK = re.compile(r"\b(?:right|correct)\W*$", re.IGNORECASE)
 EXAM = re.compile(r"\b(?:exam(?:ination)?s?|mid-?terms?|quiz(?:zes)?|klausur\w*|prüfung\w*)\b", re.IGNORECASE)
 _SCOPE = re.compile(
     r"\b(?:cover\w*|includ\w+|consists?|cumulative|comprehensive|based on|topics?|material|chapters?"
@@ -73,8 +76,9 @@ def select_method(
 
 
 def states_own_result(message: str) -> bool:
-    """False for a grade, and for the output of a program."""
-    is_other = brings_own_problem(message) or not RULE_TERMS.isdisjoint(terms(message))
+    """False for a grade, for the output of a program, and if the message asks something else."""
+    asks_else = is_full_question(message) and not _ASKS_FOR_CHECK.search(message)
+    is_other = asks_else or brings_own_problem(message) or not RULE_TERMS.isdisjoint(terms(message))
     return not is_other and _OWN_RESULT.search(message) is not None
 
 

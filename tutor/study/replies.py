@@ -52,9 +52,9 @@ def step_stated(message: str) -> Step | None:
 
 def study_reply(asking: Asking, question: Question, step: Step) -> Answer:
     """A button names the text to quote. Any other request gets the reply of its kind."""
-    if step.place:
-        return with_next_steps(asking, question, _next_step(asking, question, step))
-    return with_next_steps(asking, question, REPLIES.get(step.study, _not_understood)(asking, question))
+    reply = REPLIES.get(step.study, _not_understood)
+    answer = _next_step(asking, question, step) if step.place else reply(asking, question)
+    return answer if step.study is Study.HANDING_IN else with_next_steps(asking, question, answer)
 
 
 def within_limits(asking: Asking, question: Question, opened: Answer) -> Answer:
