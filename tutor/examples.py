@@ -9,7 +9,6 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import groupby, islice
 
-from documents.language.languages import is_english
 from tutor.conversation import Conversation
 from tutor.keywords import terms
 from tutor.moves import EXAMPLE, Move, content_terms, move_called
@@ -59,7 +58,8 @@ class _Example:
 
 
 def select_example(conversation: Conversation, move: Move) -> Selection:
-    """Selects the best one on the conversation's subject that the student has not read yet, if any."""
+    """Selects the best one on the conversation's subject that the student has not read yet, if any. It is no
+    surer than the answer that it belongs to."""
     found = [
         example
         for section in _sections(conversation)
@@ -71,8 +71,7 @@ def select_example(conversation: Conversation, move: Move) -> Selection:
         return NOTHING
     best = max(found, key=lambda each: _value(conversation, each))
     spans = [span for number, unit in _beginning(best.parts) for span in spans_of(number, [unit])]
-    is_named = is_english(conversation.turns[0].query) and max(_subject_shares(conversation, best)) == 1.0
-    is_sure = best.form > GUESS and (conversation.is_focus_sure or is_named)
+    is_sure = best.form > GUESS and conversation.is_focus_sure
     return Selection(joined(conversation.passages, spans), conversation.closeness(*best.parts[0]), is_sure)
 
 

@@ -117,8 +117,13 @@ _GOES_ON = re.compile(r"(?:or|if (?:so|yes|not?)|i mean|like|e\.g|i\.e|right)\b"
 _PRONOUN = re.compile(
     r"\b(?:it(?! (?:be )?\w+ (?:to|if|that)\b)|its|they|them|their|that one)\b", re.IGNORECASE
 )
+_EMPTY_IT = (
+    r"(?:(?<=\bis )|(?<=\bwas )|(?<=\bisn.t )|(?=it (?:be|is|was|take|mean|matter|make|help|cost|seem)s?\b))"
+    r"it (?:\w+ ){1,3}(?:to|if|that|until)\b"
+)
+"""Stands for the rest of its own sentence: "is it possible to", "how long does it take to"."""
 _REFERENCE = re.compile(
-    r"\b(?:it(?! (?:\w+ ){1,3}(?:to|if|that|until)\b)"
+    rf"\b(?:(?!{_EMPTY_IT})it"
     r"|its|they|them|their|he|she|him|his|her|th(?:is|at)(?! (?:course|class|semester|term|week)\b)(?: one)?"
     r"|thats|these|those|(?<!the )(?<!which )one(?=\W*$)|(?<!is )(?<!are )there(?=\W*$))\b(?:['’]s)?",
     re.IGNORECASE,

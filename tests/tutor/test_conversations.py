@@ -151,7 +151,12 @@ def test_no_model_writes_from_a_doubtful_formula(kind: type[FreePipeline]) -> No
         ("how do farmers fix that", True),
         ("what happens if the load goes over it", True),
         ("what is a saga and who proposed it", False),
+        ("does it need to fit in memory", True),
+        ("when does it lead to a deadlock", True),
+        ("can it grow until the disk is full", True),
         ("is it safe to retry", False),
+        ("how long does it take to elect a leader", False),
+        ("would it be wrong to retry", False),
         ("does a follower know that the leader has crashed", False),
     ],
 )

@@ -6,7 +6,10 @@ import pytest
 
 from tests.solo.real_tutor import pipeline_of_words
 from tutor.cancellation import Stop
-from tutor.moves import named_move
+from tutor.conversation import Conversation
+from tutor.examples import select_example
+from tutor.moves import EXAMPLE, move_called, named_move
+from tutor.study.methods import select_without_results
 from tutor.types import Answer, Mode, Passage, Place, Question, Turn
 
 DEFINITION = "A stack is a collection that returns its newest item first."
@@ -107,3 +110,22 @@ def test_the_next_example_is_not_shown_if_its_heading_names_something_else() -> 
 )
 def test_other_messages_with_these_words_are_no_requests(message: str) -> None:
     assert named_move(message, "stack") is None
+
+
+@pytest.mark.parametrize("is_sure", [True, False])
+def test_an_example_is_no_surer_than_its_answer(is_sure: bool) -> None:
+    passages = [Passage("M1", "Notes", "", "Stack", f"{DEFINITION}\n\n{CODE}", 1.0)]
+    first = Turn("what is a stack", (Place("M1", 0, len(DEFINITION)),), is_sure)
+    example = select_example(Conversation([first], passages), move_called(EXAMPLE))
+    assert (bool(example.spans), example.is_sure) == (True, is_sure)
+
+
+def test_the_method_for_an_own_result_keeps_its_rules_but_no_other_result() -> None:
+    rules = ["The chances of heads and tails obey p + q = 1.", "Both chances of a coin obey p > 0 and q > 0."]
+    text = " ".join(["A coin has two chances.", *rules, "For our coin p = 0.7."])
+    passages = [Passage("M1", "Notes", "", "Chances of a coin", text, 1.0)]
+    spans = select_without_results(
+        pipeline_of_words().asking(Stop()), "chances of my coin: I got 3", passages
+    )
+    shown = " ".join(text[each.start : each.end] for each in spans)
+    assert [each in shown for each in (*rules, "0.7")] == [True, True, False]

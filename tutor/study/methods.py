@@ -28,8 +28,10 @@ EXAM_SENTENCES_MAX = 3
 _NUMBER = re.compile(r"(?<![\w.^])\d[\d.,]*(?<![.,])")
 _IN_FORMULA = re.compile(
     r"(?:[+*/×·^(] ?|[−-] |(?<=[^\s=])[−-])(?:\d|10+)\b(?![.,]\d)|\b(?:\d|10+)(?= ?[−+*/×·^-]|[(a-zα-ω])"
+    r"|(?:[<>≤≥]|[−+*/×·] ?[^\W\d]+ ?=) ?[01]\b(?![.,]\d)"
 )
-"""A single digit or a power of ten beside an operator, which a sign is not. Other numbers are results."""
+"""A single digit or a power of ten beside an operator, which a sign is not, or the 0 or 1 of a rule such as
+"p + q = 1". Other numbers are results."""
 _OWN_RESULT = re.compile(
     r"(?:^|[.,;:] |\b(?:but|so|and) )(?:i (?:got|get|calculated|computed|keep getting)"
     r"|my (?:result|answer) (?:is|was))(?: [a-z]+){0,3} [-−$]?\d++\b(?![\d.,]* ?(?:points?|out of|/|error))",
