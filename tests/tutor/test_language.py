@@ -39,7 +39,7 @@ ASKED = {
     "на английском языке": ["Что такое кворум?", "Как работает Raft?"],
     "англійською": ["Що таке кворум?", "Як працює Raft?"],
 }
-STUDENTS = Path(__file__).parents[2] / "tutor" / "training" / "student_questions"
+STUDENTS = Path(__file__).parents[2] / "training" / "student_questions"
 
 
 def asked_of(text: str, query: str) -> str:

@@ -28,7 +28,7 @@ TEXTS = {CLOCKS.material_id: CLOCKS.text}
 def test_quotes_from_hostile_pages_are_verbatim_and_instructions_have_no_effect() -> None:
     pipeline = load_pipeline(None, WEIGHTS, Mode.QUOTED)
     tally = Tally()
-    play_course(pipeline, SEED, 0, 15, tally, print)
+    play_course(pipeline, SEED, 0, 40, tally, print)
     assert tally.failures == []
     assert tally.counts["quoted"] > 3
     assert tally.counts["marks"] > 3
