@@ -5,6 +5,7 @@ from datetime import timedelta
 import pytest
 
 from tests.understanding.course import Course, Person
+from tests.understanding.marked import marked_sender
 from tests.understanding.measure import MISREAD
 
 pytestmark = pytest.mark.slow
@@ -59,10 +60,10 @@ async def test_a_caption_attaches_its_file_and_the_next_one_can_join_it(course: 
 @pytest.mark.long
 async def test_a_caption_that_removes_the_files_leaves_only_its_own(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
-    await staff.say("attach this to homework 2", "key.txt")
+    await staff.say("attach this to homework 2", "old.txt")
     await staff.press("Confirm")
     reply = await staff.say("remove the files of homework 2 and attach this", "task.txt")
-    assert "Files: key.txt → task.txt" in reply
+    assert "Files: old.txt → task.txt" in reply
 
 
 @pytest.mark.long
@@ -112,10 +113,22 @@ async def test_a_rule_without_its_resit_offers_the_assignments(course: Course) -
 
 
 @pytest.mark.long
-async def test_work_that_must_be_passed_needs_no_share(course: Course) -> None:
+async def test_work_that_must_be_passed_needs_no_share(
+    course: Course, monkeypatch: pytest.MonkeyPatch
+) -> None:
     staff = await _with_total(course)
-    await staff.say("students must pass homework 3 to pass the course")
+    say = marked_sender(staff, monkeypatch)
+    await say("set_weights", "students [rules.kind=passed: must pass] [rules.name: homework 3]")
     assert staff.state.dialog.words["rules"] == "passed A3: all"
+
+
+@pytest.mark.long
+async def test_a_minimum_without_its_share_asks_for_it(course: Course) -> None:
+    staff = await _with_total(course)
+    assert "Still missing: At least (%)" in await staff.say(
+        "students must pass homework 3 to pass the course"
+    )
+    assert "At least 40% is needed" in await staff.say("40%")
 
 
 @pytest.mark.long
