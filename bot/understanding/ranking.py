@@ -92,14 +92,15 @@ async def ranking(message: Message, guess: Guess, claim: Reading | None, *, is_i
 
 def _best(message: Message, candidates: Sequence[Candidate]) -> tuple[Candidate, float]:
     """Returns the best, and the weight for starting it. A doubt about which part of a student's record is
-    meant is no reason to ask the tutor, so these add up."""
+    meant is no reason to ask the tutor, so those that fit add up."""
     first = candidates[0]
     if not first.is_command:
         return first, first.weight
     peers = [each for each in candidates if each.is_command and each.intent.saves == first.intent.saves]
     fitting = (each for each in peers if each is first or _explains_more(message, each, first))
     best = max(fitting, key=lambda each: each.weight * each.fit)
-    return best, sum(each.weight for each in peers if each is first or (first.is_own and each.is_own))
+    own = (each for each in peers[1:] if first.is_own and each.is_own and each.fit == 1)
+    return best, first.weight + sum(each.weight for each in own)
 
 
 def _explains_more(message: Message, rival: Candidate, first: Candidate) -> bool:
@@ -143,7 +144,7 @@ def _is_supported(message: Message, guess: Guess, candidate: Candidate, reading:
     has_work = any(each.id in reading.words.values() for each in assignments)
     if message.chat.incoming.files:  # something new would take the name of an assignment for its title
         is_for_work = has_work or ("title" not in reading.words and assignments_named_in(message.source))
-        return bool(is_for_work) and _takes_files(message, intent)
+        return bool(is_for_work) and _takes_files(message, intent) and not _contradicts_files(message, guess)
     if guess.is_staff or guess.may_be_personal:
         return False
     words = {word.text for word in message.tagged.inputs.words if word.text.isalpha()}
@@ -175,6 +176,8 @@ def _is_flawed(command: Command, intent: Intent, reading: Reading) -> bool:
 
 def with_files(message: Message, guess: Guess) -> Guess:
     """Nobody sends a file to be shown a list. This factor needs no values, so it weighs all intents."""
+    if _contradicts_files(message, guess):
+        return guess
     weights = dict(guess.request.ranked)
     for name in weights:
         if family(name) != NONE and not _takes_files(message, intents()[name]):
@@ -182,6 +185,13 @@ def with_files(message: Message, guess: Guess) -> Guess:
     total = sum(weights.values())
     ranked = sorted(weights.items(), key=lambda each: -each[1])
     return guess.with_ranked([(name, weight / total) for name, weight in ranked])
+
+
+def _contradicts_files(message: Message, guess: Guess) -> bool:
+    """Whether a student's caption names other work than their files do."""
+    named = [] if guess.is_staff else message.assignments_named(guess, "submit")
+    files = replace(message.source, text=" ".join(file.name for file in message.chat.incoming.files))
+    return any(ids and not assignments_named_in(files).issubset(ids) for ids in named)
 
 
 def _takes_files(message: Message, intent: Intent) -> bool:

@@ -27,6 +27,7 @@ async def test_a_question_on_the_own_record_does_not_go_to_the_tutor(course: Cou
         ({"help": 0.85, "assignments": 0.15}, "what am i supposed to do here", "help"),
         ({"news": 0.6, "none": 0.4}, "happenings since i last looked", "news"),
         ({"news": 1.0}, "been away for [since: 4 days], what have i missed", "news"),
+        ({"news": 0.7, "submissions": 0.2, "tutor": 0.1}, "parcels in the last [since: 3 hours]", "ask"),
         ({"grades": 0.55, "tutor": 0.45}, "grades of steel", "ask"),
         ({"grades": 0.3, "tutor": 0.7}, "how do i compute the grade of a slope", "ask"),
     ):

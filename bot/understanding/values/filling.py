@@ -71,6 +71,8 @@ async def fill(source: Source, template: Template, spans: Sequence[Span]) -> Fil
     if any(meaning_of(arg).takes_withdrawn for arg in command.args if arg.is_word):
         source = replace(source, course=source.course.with_withdrawn or source.course)
     spans = sorted([*spans, *await named_asker(source, command, spans)], key=lambda span: span.start)
+    # The command's own name sets no switch: "publish it" is not about the FAQ.
+    spans = [span for span in spans if span.fixed != "yes" or source.typed(span).lower() != command.name]
     probe = Probe(source, command)
     spans = with_changes(probe, with_fitted_edges(source, command, spans))
     spans = with_late_rule(source, command, with_families(probe, spans))

@@ -85,7 +85,9 @@ def _period_tag(source: Source, span: Span, clause: str, percents: Sequence[Span
         is_step = any(_precedes(source, each, span) for each in percents)
         words = clause.partition("@")[0] if is_step else clause
         return UNTIL if _REFUSED.search(words) else span.tag if span.tag == UNTIL else STEP
-    return WITHIN if "first" in f"{clause} {source.typed(span)}".split() else span.tag
+    # "2 days late 20%" is a row of a table, and names the last day of its step.
+    is_row = clause.strip() == "@ late" and any(_precedes(source, span, each) for each in percents)
+    return WITHIN if is_row or "first" in f"{clause} {source.typed(span)}".split() else span.tag
 
 
 def is_limit(source: Source, span: Span, spans: Sequence[Span]) -> bool:
