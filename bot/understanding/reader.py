@@ -44,6 +44,8 @@ from documents.language.typed_text import has_code
 ASSIGNMENTS, UNDO, SUBMIT, CHANGE_ASSIGNMENT = "assignments", "undo", "submit", "changeassignment"
 LIST_STUDENTS, LIST_USERS = "students", "users"
 LABEL_WORDS_MAX = 8
+DISPUTE_MIN = 0.01
+"""Terms of the subject make a dispute look like a question, and a needless offer is only a button."""
 REMARK_MIN = 0.5
 """Thanks and greetings start nothing. Below the floor, their reply offers the tutor."""
 REVIVING_MIN = 0.9
@@ -354,6 +356,8 @@ async def _unsure(message: Message, whole: Guess, parts: Sequence[Guess], ranked
     offers = list({each.intent: each for each in (*of_parts, *ranked.offers)}.values())[:OFFERS_MAX]
     questions = await message.question(whole)
     if message.chat.role is Role.STUDENT:
+        if whole.probability_of(REGRADE) >= DISPUTE_MIN and all(offer.command != REGRADE for offer in offers):
+            offers += filter(None, [await message.reading(whole, f"{REGRADE}.complaint")])
         offers_hand_in = any(offer.command == SUBMIT for offer in offers)
         corrections = [] if offers_hand_in else await new_attempt(message, whole)
         if any(guess.may_be_personal for guess in (whole, *parts)):
