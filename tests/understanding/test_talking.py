@@ -453,3 +453,12 @@ async def test_a_question_in_any_language_reaches_the_tutor_and_a_password_does_
     assert (await amara.say("что такое login")).startswith("What do you mean?")
     assert "我生病了" in await amara.say("tell the professor: 我生病了，不能来上课")
     assert course.saved == []
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("message", ["sign in as amara", "log me in as amara"])
+async def test_a_user_name_is_one_word(course: Course, message: str) -> None:
+    person = await course.sign_in("amara")
+    await person.say("/logout")
+    await person.say(message)
+    assert person.state.dialog.words == {"username": "amara"}

@@ -24,7 +24,7 @@ from bot.understanding.values.text_edges import with_whole_texts
 from bot.understanding.wording import frequent_words
 from documents.language.name_order import as_spoken
 from documents.language.names_nouns import KINDS
-from documents.language.words import folded
+from documents.language.words import NEGATIONS, folded
 
 SPANS_MAX = 40
 """With more, only punctuation is removed, because each attempt compares all names of the course."""
@@ -33,6 +33,7 @@ _SEPARATOR = re.compile(r"[,;]? (?:and|und|&) |[,;] ")
 _CHOICE_SEPARATOR = re.compile(r", (?:(?:and|or|und|oder) )?")
 _REST_OF_DATE = re.compile(r" from (?:next |this )?(?P<day>\w+)\b(?! to )|(?: [A-Z]\w+){1,2} time\b")
 _QUOTES = '"“”„'
+_MEANINGFUL = NEGATIONS.union(KINDS, ("but", "last", "next", "all", "alle"))
 
 
 def with_fitted_edges(source: Source, command: Command, spans: Sequence[Span]) -> list[Span]:
@@ -46,7 +47,7 @@ def with_fitted_edges(source: Source, command: Command, spans: Sequence[Span]) -
     found = with_whole_texts(probe, found)
     found = [piece for span in found for piece in _divided(probe, span, found)]
     for at, span in enumerate(found):
-        found[at] = _grown(probe, span, found)
+        found[at] = _as_one_word(probe, _grown(probe, span, found))
     return [limit for span in found for limit in with_comparison(source.text, span)]
 
 
@@ -129,6 +130,9 @@ def _are_one_value(probe: Probe, first: Span, second: Span, gap: str) -> bool:
     sort, whole = probe.sort(first), replace(first, end=second.end)
     if sort is Sort.SIGNED_POINTS:  # "half a"
         return not gap and read_number(probe.source.typed(whole)) is not None
+    if sort is Sort.WORD:  # "as ada" are not two names
+        arg = probe.command.arg(first.tag)
+        return bool(arg and arg.takes("anybody")) and _as_one_word(probe, whole).start == second.start
     return gap != "," and bool(probe.values(whole))
 
 
@@ -220,3 +224,14 @@ def _wider(free: str, span: Span, sort: Sort | None) -> list[Span]:
     if (found := before.search(free, earliest, span.start)) and may_add(found) and found[1].lower() != "in":
         starts.append(found.start())  # "hand it in [two days] later" does not count from now
     return [replace(span, start=start, end=end) for start in starts for end in ends][1:]
+
+
+def _as_one_word(probe: Probe, span: Span) -> Span:
+    """Without a frequent word before a value that cannot have two: "as ada"."""
+    arg, typed = probe.command.arg(span.tag), probe.source.typed(span)
+    if arg is None or probe.sort(span) is not Sort.WORD or arg.takes(typed):
+        return span
+    extra, _space, rest = typed.partition(" ")
+    is_name = rest[:1].isalpha() and arg.takes(rest)
+    may_go = is_name and extra in frequent_words() and extra not in _MEANINGFUL
+    return replace(span, start=span.end - len(rest)) if may_go else span
