@@ -121,7 +121,8 @@ class Asking:
         for query in (queries := queries_in(message)):
             result = self.result(query, passages)
             if len(queries) > 1 and not (result.selection.is_sure or result.selection.corrects):
-                result = replace(result, selection=closest(result.query, passages, result.ranking[:1]))
+                best = [*result.ranking[:1], *(replace(each, highlight=None) for each in result.ranking[1:])]
+                result = replace(result, selection=closest(result.query, passages, best))
             spans = result.selection.spans
             if not spans or all(each.selection.spans != spans for each in results):
                 results.append(result)

@@ -44,7 +44,8 @@ def decide(
         # Another place may state the exception to a rule.
         others = [each for each in related[1:] if best.found.is_about_rules and _odds(*each) >= RULE_ODDS_MIN]
         return replace(quoting(passages, ranking, [related[0], *others], conversation), is_sure=True)
-    return closest(query, passages, ranking, conversation)
+    # A doubtful highlight may be the wrong sentence, so it keeps its paragraph even if that was shown.
+    return closest(query, passages, ranking, conversation if highlight.relevance.answers > 0 else None)
 
 
 def related_in(query: Query, ranking: Ranking) -> list[tuple[Ranked, Highlight]]:

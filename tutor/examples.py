@@ -59,7 +59,7 @@ class _Example:
 
 def select_example(conversation: Conversation, move: Move) -> Selection:
     """Selects the best one on the conversation's subject that the student has not read yet, if any. It is no
-    surer than the answer that it belongs to."""
+    surer than the answer that it belongs to, unless its heading calls it an example of the subject."""
     found = [
         example
         for section in _sections(conversation)
@@ -71,7 +71,8 @@ def select_example(conversation: Conversation, move: Move) -> Selection:
         return NOTHING
     best = max(found, key=lambda each: _value(conversation, each))
     spans = [span for number, unit in _beginning(best.parts) for span in spans_of(number, [unit])]
-    is_sure = best.form > GUESS and conversation.is_focus_sure
+    is_titled = best.form == SECTION and _subject_shares(conversation, best)[0] == 1.0
+    is_sure = best.form > GUESS and (conversation.is_focus_sure or is_titled)
     return Selection(joined(conversation.passages, spans), conversation.closeness(*best.parts[0]), is_sure)
 
 

@@ -128,8 +128,8 @@ def _ends_before(passages: Sequence[Passage], run: Sequence[Placed], number: int
     if unit.kind is Kind.ROW and not is_announced:
         return words >= TABLE_WORDS_MAX
     is_formula = unit.kind is Kind.CODE or prose_share(unit.alone) < PROSE_MIN / 2
-    if is_announced or is_formula or unit.text[0].islower():
-        return words >= 2 * WORDS_MAX
     is_step = unit.kind is Kind.ITEM and unit.text[0].isdigit()
+    if is_announced or is_formula or is_step or unit.text[0].islower():
+        return words >= 2 * WORDS_MAX
     is_new = (number, unit.block) != (at, last.block) or (unit.text.startswith("- ") and unit.lead is None)
-    return words >= (WORDS_MIN if is_new and not is_step else WORDS_MAX)
+    return words >= (WORDS_MIN if is_new else WORDS_MAX)
