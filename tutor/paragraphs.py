@@ -128,7 +128,7 @@ def _ends_before(passages: Sequence[Passage], run: Sequence[Placed], number: int
     if unit.kind is Kind.ROW and not is_announced:
         return words >= TABLE_WORDS_MAX
     is_formula = unit.kind is Kind.CODE or prose_share(unit.alone) < PROSE_MIN / 2
-    is_step = unit.kind is Kind.ITEM and unit.text[0].isdigit()
+    is_step = unit.kind is Kind.ITEM and unit.text[0].isdigit() and not unit.text.startswith(("1.", "1)"))
     if is_announced or is_formula or is_step or unit.text[0].islower():
         return words >= 2 * WORDS_MAX
     is_new = (number, unit.block) != (at, last.block) or (unit.text.startswith("- ") and unit.lead is None)
