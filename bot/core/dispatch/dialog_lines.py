@@ -205,7 +205,8 @@ class DialogLines:
     async def _valid_answer(self, dialog: Dialog, asked: Arg, line: str, best: Reading) -> None:
         """A dialog that a command began takes it literally."""
         is_doubtful = best.sense is Sense.CANCEL or not line.strip("?")
-        is_phrase = word_count(line) > (1 if asked.takes_content else 2) and "\n" not in line
+        is_labelled = not asked.takes_content and re.match(r"\w+: ", line)  # as in "new: Lab 3, Quiz 1"
+        is_phrase = word_count(line) > (1 if asked.takes_content else 2) and not ("\n" in line or is_labelled)
         if is_doubtful and asked.rest and not dialog.origin:
             # "Never mind" or "?" may not be the text. With an intent, the dialog shows a card first.
             await self.answers.handle(replace(dialog, intent=dialog.intent or steps.INSTEAD), line)
