@@ -8,6 +8,7 @@ from zoneinfo import available_timezones
 from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from bot.core.phrases import shorten
+from documents.language.words import words_of
 
 _OFFSET = re.compile(r"(?:utc|gmt)?([+-])(\d{1,2})(?::?([0-5]\d))?", re.IGNORECASE)
 _EASTMOST, _WESTMOST = 14, -12
@@ -21,28 +22,40 @@ _BETWEEN_HOURS = {
     "+9:30": "Australia/Darwin",
 }
 _USUAL_NAMES = {
-    "America/Los_Angeles": "pacific pt pst pdt west_coast california washington_state oregon nevada "
-    "san_francisco san_diego berkeley stanford irvine seattle",
-    "America/Denver": "mountain mt mst mdt colorado utah montana wyoming new_mexico boulder salt_lake_city",
-    "America/Phoenix": "arizona",
-    "America/Chicago": "central ct cst cdt texas illinois wisconsin minnesota iowa missouri oklahoma alabama "
-    "louisiana austin dallas houston madison minneapolis st_louis nashville new_orleans",
-    "America/New_York": "eastern et est edt east_coast massachusetts pennsylvania new_jersey maryland "
-    "virginia north_carolina ohio michigan florida nyc dc washington_dc boston philadelphia pittsburgh "
-    "baltimore atlanta miami ann_arbor ithaca princeton",
-    "America/Toronto": "ontario quebec ottawa montreal",
-    "America/Edmonton": "alberta calgary",
-    "America/Vancouver": "british_columbia",
-    "America/Halifax": "atlantic",
-    "America/Anchorage": "alaska",
-    "Pacific/Honolulu": "hawaii",
-    "Europe/London": "uk british bst england scotland wales edinburgh glasgow manchester oxford leeds",
-    "Europe/Berlin": "central_european cest german deutsche deutscher mitteleuropäischer mez mesz munich "
-    "münchen hamburg frankfurt köln",
-    "Asia/Kolkata": "delhi new_delhi mumbai bangalore chennai",
-    "Asia/Shanghai": "china beijing",
-    "Australia/Sydney": "australian_eastern aest aedt",
-    "Pacific/Auckland": "new_zealand wellington",
+    "America/Los_Angeles": words_of(
+        "pacific pt pst pdt west_coast california washington_state oregon nevada "
+        "san_francisco san_diego berkeley stanford irvine seattle"
+    ),
+    "America/Denver": words_of(
+        "mountain mt mst mdt colorado utah montana wyoming new_mexico boulder salt_lake_city"
+    ),
+    "America/Phoenix": words_of("arizona"),
+    "America/Chicago": words_of(
+        "central ct cst cdt texas illinois wisconsin minnesota iowa missouri oklahoma alabama "
+        "louisiana austin dallas houston madison minneapolis st_louis nashville new_orleans"
+    ),
+    "America/New_York": words_of(
+        "eastern et est edt east_coast massachusetts pennsylvania new_jersey maryland "
+        "virginia north_carolina ohio michigan florida nyc dc washington_dc boston philadelphia pittsburgh "
+        "baltimore atlanta miami ann_arbor ithaca princeton"
+    ),
+    "America/Toronto": words_of("ontario quebec ottawa montreal"),
+    "America/Edmonton": words_of("alberta calgary"),
+    "America/Vancouver": words_of("british_columbia"),
+    "America/Halifax": words_of("atlantic"),
+    "America/Anchorage": words_of("alaska"),
+    "Pacific/Honolulu": words_of("hawaii"),
+    "Europe/London": words_of(
+        "uk british bst england scotland wales edinburgh glasgow manchester oxford leeds"
+    ),
+    "Europe/Berlin": words_of(
+        "central_european cest german deutsche deutscher mitteleuropäischer mez mesz munich "
+        "münchen hamburg frankfurt köln"
+    ),
+    "Asia/Kolkata": words_of("delhi new_delhi mumbai bangalore chennai"),
+    "Asia/Shanghai": words_of("china beijing"),
+    "Australia/Sydney": words_of("australian_eastern aest aedt"),
+    "Pacific/Auckland": words_of("new_zealand wellington"),
 }
 """With large places that no zone is named after. The tz database has EST and MST too, but without
 the summer time that people expect."""
@@ -52,7 +65,7 @@ _AROUND_NAME = re.compile(r"^us_|(?:_standard|_daylight)?_(?:time|zeit)(?:_?zone
 def zone_named(word: str) -> str:
     """Reads a name of the tz database, or a usual one such as "Pacific time". Raises BadValue."""
     name = bare_name(word)
-    usual = (zone for zone, names in _USUAL_NAMES.items() if name in names.split())
+    usual = (zone for zone, names in _USUAL_NAMES.items() if name in names)
     if zone := next(usual, None) or _zones().get(name):
         return zone
     raise BadValue(_not_a_zone(word, _key(word)))

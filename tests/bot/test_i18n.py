@@ -296,7 +296,7 @@ def test_every_text_in_the_commands_is_marked_for_translation() -> None:
 
 
 def _unmarked(tree: ast.Module) -> Iterator[tuple[int, str]]:
-    """Literals but for those that programmers read: docstrings, logs, messages of errors, patterns."""
+    """Literals but for those that programmers read: docstrings, logs, messages of errors, patterns, tags."""
     passed_over: set[ast.AST] = set()
     for node in ast.walk(tree):
         match node:
@@ -305,7 +305,9 @@ def _unmarked(tree: ast.Module) -> Iterator[tuple[int, str]]:
             case ast.Call(func=ast.Name(id="_" | "N_" | "ngettext" | "unless_zero")):
                 passed_over.update(node.args)
             case ast.Call(
-                func=ast.Name(id="ValueError" | "RuntimeError" | "TypeError" | "any_of")
+                func=ast.Name(
+                    id="ValueError" | "RuntimeError" | "TypeError" | "any_of" | "words_of" | "Reader"
+                )
                 | ast.Attribute(value=ast.Name(id="re"), attr="compile")
                 | ast.Attribute(value=ast.Name(id="log"))
                 | ast.Attribute(attr="xpath")

@@ -15,7 +15,9 @@ def without_false_titles(probe: Probe, spans: list[Span]) -> list[Span]:
     if probe.source.words:
         return spans
     on_paper = [
-        span for span in spans if span.tag == "title" and folded(probe.source.typed(span)) == "on paper"
+        span
+        for span in spans
+        if span.tag == "title" and folded(probe.source.typed(span)).split() == ["on", "paper"]
     ]
     spans = [replace(span, tag="paper=yes") if span in on_paper else span for span in spans]
     return _with_task(probe, _without_existing_titles(probe, spans))
