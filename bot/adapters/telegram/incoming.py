@@ -35,6 +35,7 @@ from bot.adapters.telegram.api_calls import Place, sendable
 from bot.adapters.telegram.pieces import MESSAGE_UNITS_MAX
 from bot.adapters.telegram.receiver import EARLIEST_DATE, WAY_SECONDS
 from bot.adapters.telegram.replies import ALBUM_FILES_MAX, poll_key
+from bot.adapters.telegram.rich_messages import EMBEDDED
 from bot.adapters.telegram.typed_text import shown_text, typed_text
 from bot.core.memory.last_message import RecentValues
 from bot.core.messages import FileRef, FromGroup, Incoming, Moment, View
@@ -247,7 +248,7 @@ def _sender(person: User | None) -> str:
 
 
 def _files(message: Message) -> tuple[FileRef, ...]:
-    """The file of a message. Photos and recordings have no name, and get one. Stickers, locations and
+    """The files of a message. Photos and recordings have no name, and get one. Stickers, locations and
     contacts are not files."""
     number = message.message_id
     if message.photo:
@@ -262,7 +263,7 @@ def _files(message: Message) -> tuple[FileRef, ...]:
         return (_file(f"video-{number}.mp4", "video/mp4", message.video_note),)
     named = message.document or message.video or message.audio or message.animation
     if named is None:
-        return ()
+        return tuple(file for each in message.api_kwargs.get(EMBEDDED, ()) for file in _files(each))
     name = _readable(named.file_name) or f"file-{number}"
     return (_file(name, _readable(named.mime_type) or UNKNOWN_TYPE, named),)
 

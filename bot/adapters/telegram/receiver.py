@@ -28,6 +28,7 @@ from tornado.web import Application, RequestHandler
 
 from bot.adapters.telegram.api_calls import retry_seconds, with_retry
 from bot.adapters.telegram.permit import ALWAYS, Permit
+from bot.adapters.telegram.rich_messages import with_rich_message_read
 from bot.state.private_files import make_private
 from protos.shared.logs import Logger
 
@@ -194,7 +195,7 @@ class Inbox:
     def _read(self, document: Any) -> Update | None:
         """Parses an update; None if it is invalid. Its content is not logged."""
         try:
-            return Update.de_json(document, self._bot)
+            return Update.de_json(with_rich_message_read(document), self._bot)
         except Exception as unreadable:
             log.error("an update is invalid", error=type(unreadable).__name__)
             return None
