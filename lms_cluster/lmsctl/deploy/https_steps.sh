@@ -26,7 +26,8 @@ get_certificate() {
 # A step of its own, because its failure has nothing to do with DNS or the firewall.
 register() {
   local account=files$FOLDER/eab.ini options=()
-  ! certbot show_account --server "$ACME" &>/dev/null || return 0
+  # certbot's show_account asks the authority, and some refuse that request without the binding.
+  ! compgen -G "$SETTINGS/letsencrypt/accounts/${ACME#*://}/*/regr.json" >/dev/null || return 0
   [ ! -e "$account" ] || options=(--config "$account")
   grep -qs '^email' "$account" || options+=(--register-unsafely-without-email)
   certbot register --quiet --non-interactive --agree-tos --no-eff-email --server "$ACME" "${options[@]}" && return 0
