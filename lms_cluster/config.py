@@ -182,7 +182,7 @@ class MailConfig:
     password_file: Path | None = None
     """Has the user's password, or with `oauth`, the client secret."""
     ca_file: Path | None = None
-    """The authorities of the server's certificate; None for those of the system."""
+    """The authorities of the server's certificate; None for the usual ones."""
     after_minutes: int = MAIL_AFTER_MINUTES
     """How long a notification stays unseen before it is mailed."""
     oauth: MailOAuth | None = None
@@ -215,7 +215,7 @@ class BucketConfig:
     secret_file: Path
     region: str = BUCKET_REGION
     ca_file: Path | None = None
-    """The authorities of the server's certificate; None for the public ones."""
+    """The authorities of the server's certificate; None for the usual ones."""
 
     def read_secret(self) -> str:
         """Raises ConfigError."""

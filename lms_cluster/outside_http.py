@@ -1,5 +1,5 @@
-"""Requests to servers outside the cluster: with the system's authorities, the proxy of the environment, a
-deadline and a limit on the size. No redirect is followed."""
+"""Requests to servers outside the cluster: with the proxy of the environment, a deadline and a limit on the
+size. No redirect is followed."""
 
 import asyncio
 import json

@@ -97,7 +97,6 @@ async def test_a_hosted_model_is_called_through_the_proxy_whose_faults_are_named
     monkeypatch: pytest.MonkeyPatch, outside_tls: ssl.SSLContext
 ) -> None:
     monkeypatch.setattr(openai, "PAUSES_SECONDS", ())
-    monkeypatch.setattr(openai, "_tls_context", openai._tls_context.__wrapped__)
     async with ChatServer(outside_tls) as chat:
         chat.reply, url = "A counter.", chat.url.replace(HOST, OUTSIDE)
         async with web_proxy(monkeypatch, urlsplit(url).port) as requests:

@@ -18,6 +18,7 @@ lazy from botocore.handlers import add_expect_header
 lazy from botocore.session import Session
 
 from lms_cluster.config import BucketConfig, ConfigError
+from protos.shared.tls_certificate import client_context
 from protos.shared.web_addresses import is_loopback
 from storage.state.blobs import CHUNK_BYTES_MAX
 
@@ -160,9 +161,15 @@ def _new_client(config: BucketConfig) -> Any:
     )
     authorities = str(config.ca_file) if config.ca_file else True
     try:
-        return session.client("s3", endpoint_url=config.endpoint, verify=authorities, config=settings)
+        client = session.client("s3", endpoint_url=config.endpoint, verify=authorities, config=settings)
     except ValueError as error:
         raise ConfigError(f"[bucket]: {error}") from None
+    if not config.ca_file:
+        # boto3 has no option for a context, and would trust only the public authorities.
+        http, context = client._endpoint.http_session, client_context()
+        http._manager.connection_pool_kw["ssl_context"] = context
+        http._get_ssl_context = lambda: context  # for a proxy
+    return client
 
 
 @contextmanager

@@ -7,6 +7,7 @@ from pathlib import Path
 from typing import Final
 lazy import ssl
 
+lazy import certifi
 lazy from cryptography import x509
 lazy from cryptography.exceptions import InvalidSignature
 lazy from cryptography.hazmat.primitives.serialization import load_pem_private_key
@@ -143,10 +144,13 @@ def _has_signed(authority: x509.Certificate, certificate: x509.Certificate) -> b
 
 
 def client_context(ca_file: Path | None = None) -> ssl.SSLContext:
-    """For a server outside the cluster. Without `ca_file`, the system's authorities count. Raises OSError.
+    """The policy for every server outside the cluster. Raises OSError.
 
+    It trusts only `ca_file`, or else the public authorities and the system's, which SSL_CERT_FILE can name.
     It verifies the chain, the dates and the name. Python's default would also refuse an authority without the
     extension for key usage, which `openssl req -x509` does not add."""
     context = ssl.create_default_context(cafile=ca_file)
+    if ca_file is None:
+        context.load_verify_locations(certifi.where())
     context.verify_flags &= ~ssl.VERIFY_X509_STRICT
     return context

@@ -7,9 +7,15 @@ import tempfile
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
+from functools import cache
 from pathlib import Path
 from typing import Any
 
+lazy import huggingface_hub
+lazy from huggingface_hub import constants
+lazy from huggingface_hub.utils import httpx
+
+from protos.shared.tls_certificate import client_context
 from tutor.errors import SetupError
 
 CACHE_VARIABLE = "HOMEROOM_CACHE"
@@ -75,23 +81,19 @@ class HubModel:
 
     def _is_kept(self) -> bool:
         """Whether the user's own cache of the hub has the model, as after training."""
-        from huggingface_hub import try_to_load_from_cache  # noqa: PLC0415
-
-        return isinstance(try_to_load_from_cache(self.name, WEIGHTS, revision=self.revision), str)
+        weights = huggingface_hub.try_to_load_from_cache(self.name, WEIGHTS, revision=self.revision)
+        return isinstance(weights, str)
 
     def _delete_original(self, downloads: Path) -> None:
         """It is up to four times as large as the converted model, and only another conversion needs it."""
         if (downloads / f"models--{self.name.replace('/', '--')}").exists():
-            from huggingface_hub import scan_cache_dir  # noqa: PLC0415
-
             with suppress(OSError):  # the cache may be read-only
-                scan_cache_dir(downloads).delete_revisions(self.revision).execute()
+                huggingface_hub.scan_cache_dir(downloads).delete_revisions(self.revision).execute()
 
     def download(
         self, progress: Callable[[int], None] = lambda percent: None, cache: Path | None = None
     ) -> Path:
         """The folder of the original model in this cache, or else in the hub's. Raises HubUnreachable."""
-        from huggingface_hub import hf_hub_download  # noqa: PLC0415  (slow to import, and rarely needed)
         from tqdm import tqdm  # noqa: PLC0415
 
         class Progress(tqdm):  # type: ignore[misc]
@@ -109,15 +111,26 @@ class HubModel:
                 return None
 
         try:
+            _use_our_certificate_policy()
             for name in (CONFIG, *self.vocabulary, WEIGHTS):  # the weights are nearly all of the download
                 bar = Progress if name == WEIGHTS else None
-                file = hf_hub_download(
+                file = huggingface_hub.hf_hub_download(
                     self.name, name, revision=self.revision, cache_dir=cache, tqdm_class=bar
                 )
         except Exception as error:  # the hub client, its HTTP client and the system have no common base class
             reason = (str(error) or type(error).__name__).splitlines()[0]
             raise HubUnreachable(f"cannot download {self.name} from huggingface.co: {reason}") from error
         return Path(file).parent
+
+
+@cache
+def _use_our_certificate_policy() -> None:
+    """Only once, because it closes the connections of other downloads."""
+    constants.HF_HUB_DISABLE_XET = True  # that client has a policy of its own
+    hooks = huggingface_hub.get_session().event_hooks
+    huggingface_hub.set_client_factory(
+        lambda: httpx.Client(verify=client_context(), event_hooks=hooks, follow_redirects=True, timeout=60)
+    )
 
 
 def _cache() -> Path:

@@ -12,12 +12,10 @@ import time
 from collections.abc import AsyncGenerator, Coroutine, Iterator, Sequence
 from contextlib import AsyncExitStack, asynccontextmanager, suppress
 from dataclasses import dataclass, replace
-from functools import cache
 from typing import Any
 from urllib.parse import urlsplit
 from urllib.request import getproxies, proxy_bypass
 
-import certifi
 import httpx
 
 from protos.shared.logs import Logger
@@ -253,7 +251,7 @@ class _Server:
         self._key = key
         self._connect_seconds = connect_seconds
         self._proxy = _proxy_for(url)
-        self._tls = _tls_context()
+        self._tls = client_context()
         self._refused: frozenset[str] = frozenset()
         """The parameters that the model has refused."""
 
@@ -331,14 +329,6 @@ class _Server:
         except (httpx.HTTPError, ssl.SSLError) as error:
             problem = _connection_problem(error, "https_proxy" if self._proxy else "--base-url")
             raise ServerUnavailable(problem, is_transient=True) from None
-
-
-@cache
-def _tls_context() -> ssl.SSLContext:
-    """Cached, because reading the certificate authorities is slow."""
-    context = client_context()
-    context.load_verify_locations(certifi.where())
-    return context
 
 
 def _run[T](work: Coroutine[Any, Any, T], seconds: float, stop: Stop) -> T:

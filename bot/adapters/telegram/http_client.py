@@ -14,6 +14,7 @@ from telegram.request import BaseRequest, RequestData
 from yarl import URL
 
 from bot.adapters.telegram.permit import ALWAYS, Permit
+from protos.shared.tls_certificate import client_context
 
 CONNECTIONS_MAX = 256
 CONNECT_SECONDS = 6.0
@@ -29,7 +30,7 @@ _FORM = "application/x-www-form-urlencoded"
 
 
 class HttpClient(BaseRequest):
-    """An HTTP client that follows HTTPS_PROXY, ALL_PROXY, NO_PROXY and SSL_CERT_FILE, as httpx does."""
+    """An HTTP client that follows HTTPS_PROXY, ALL_PROXY and NO_PROXY, as httpx does."""
 
     _session: aiohttp.ClientSession | None = None
 
@@ -42,7 +43,7 @@ class HttpClient(BaseRequest):
 
     async def initialize(self) -> None:
         if self._session is None:
-            connector = aiohttp.TCPConnector(limit=CONNECTIONS_MAX, ssl=httpx.create_ssl_context())
+            connector = aiohttp.TCPConnector(limit=CONNECTIONS_MAX, ssl=client_context())
             self._session = aiohttp.ClientSession(
                 connector=connector,
                 headers={"User-Agent": self.USER_AGENT},
