@@ -257,7 +257,14 @@ NOT_SHOWN = {
 """Compared with what libraries, servers and people say."""
 OF_EXCEPTIONS = {"ambiguous number", "more than two decimals"}
 """Their callers word the problem for people."""
-OF_CANVAS = {"SIS User ID", "SIS Login ID", "Points Possible", "Current Score", "Current Grade"}
+OF_CANVAS = {
+    "SIS User ID",
+    "SIS Login ID",
+    "Points Possible",
+    "Current Score",
+    "Current Grade",
+    "Homeroom total",
+}
 IN_GAPS = {"does not change", "equally fast"}
 """Choices for a gap in an English sentence of the materials."""
 IN_FILES = {

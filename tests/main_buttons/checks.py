@@ -48,7 +48,6 @@ class Checks:
         await self.long_export()
         await self.export_for_platform("canvas", "SIS Login ID", excused="EX")
         await self.export_for_platform("moodle", "Username", excused="")
-        await self.export_for_platform("moodle-whole", "Username", excused="")
         await self.list_of_students()
         await self.gradebook_page()
         for student in self._model.students:
@@ -85,7 +84,7 @@ class Checks:
         """Students read these scores in Canvas or Moodle, so the main button must export no draft grade."""
         shown: Cells = {}
         for rows in tables(await self._staff.do(f"/gradebook {form}")):
-            shown |= {place: cell for place, cell in _cells(rows, key, {}).items() if cell != "-"}
+            shown |= _cells(rows, key, {"Homeroom total": PERCENT})
         drafts = {
             (student, work.title)
             for work in self._model.works
@@ -93,7 +92,10 @@ class Checks:
             if work.grade(student, View.STAFF) != work.grade(student, View.STUDENT)
         }
         released = self._scores(View.STUDENT, excused=excused)
-        self._compare(f"/gradebook {form}", shown, {k: v for k, v in released.items() if k not in drafts})
+        right = {place: score for place, score in released.items() if place not in drafts}
+        for student in {student for student, _ in right}:
+            right[student, PERCENT] = number(self._model.result(student, View.STUDENT).percent)
+        self._compare(f"/gradebook {form}", shown, right)
 
     async def list_of_students(self) -> None:
         (rows,) = tables(await self._staff.do("/exportstudents"))

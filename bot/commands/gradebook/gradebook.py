@@ -2,7 +2,6 @@
 
 from collections.abc import Sequence
 from dataclasses import replace
-from datetime import datetime
 from functools import partial
 from typing import TypedDict
 
@@ -12,18 +11,12 @@ from bot.arguments.sections import SECTION, by_section
 from bot.chat import Chat
 from bot.client import Assignment, Grade, Progress
 from bot.commands.gradebook import router
+from bot.commands.gradebook.campus_exports import CANVAS, MOODLE, REGISTRAR, export_for_campus
 from bot.commands.gradebook.export_sentences import with_shown_list
 from bot.commands.gradebook.open_work import with_open_work
 from bot.commands.routing import menu_button
 from bot.content.tables import csv_files, workbooks
-from bot.content.tables.gaps import table_files
-from bot.content.tables.grade_export import (
-    canvas_rows,
-    canvas_tables,
-    long_rows,
-    with_exported_scores,
-    workbook_rows,
-)
+from bot.content.tables.grade_export import canvas_rows, long_rows, with_exported_scores, workbook_rows
 from bot.content.tables.gradebook import (
     Gradebook,
     drafts_included,
@@ -35,7 +28,6 @@ from bot.content.tables.gradebook import (
     total_with_draft_mark,
     with_minimums,
 )
-from bot.content.tables.moodle import moodle_advice, tables_without_gaps, whole_table
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import SEPARATOR, Badge, Listing, Row, facts, only_in_panel
@@ -56,18 +48,17 @@ STUDENTS_SHOWN = 16
 TITLE_CHARACTERS = 24
 COLUMNS_SHOWN = 8
 """The newest assignments are in the chart; the text lists all."""
-CSV, LONG, XLSX, MOODLE = "csv", "long", "xlsx", "moodle"
-CANVAS, MOODLE_WHOLE = "canvas", "moodle-whole"
+CSV, LONG, XLSX = "csv", "long", "xlsx"
 
 
 def _form(word: str) -> str:
     form = word.strip().lower().removeprefix(".")
     if form in {"excel", "xls", "spreadsheet"}:
         return XLSX
-    if form not in {CSV, LONG, XLSX, CANVAS, MOODLE, MOODLE_WHOLE}:
+    if form not in {CSV, LONG, XLSX, CANVAS, MOODLE, REGISTRAR}:
         raise BadValue(
             _(
-                "“{word}” is not a format. Choose xlsx, csv, canvas, moodle or long.",
+                "“{word}” is not a format. Choose xlsx, csv, canvas, moodle, registrar or long.",
                 word=phrases.shorten(word),
             )
         )
@@ -91,7 +82,7 @@ class GradebookArgs(TypedDict):
     STAFF,
     Arg(
         "form",
-        N_("Type xlsx or csv for a spreadsheet, canvas, moodle, or long for one row per grade."),
+        N_("Type xlsx or csv for a spreadsheet, canvas, moodle, registrar, or long for one row per grade."),
         parse=_form,
         required=False,
     ),
@@ -108,9 +99,9 @@ class GradebookArgs(TypedDict):
 @by_section("gradebook")
 async def show_gradebook(chat: Chat, values: GradebookArgs) -> Reply:
     form, with_drafts = values["form"], values["drafts"]
-    is_for_students = form in {CANVAS, MOODLE, MOODLE_WHOLE}
-    if with_drafts is False and not is_for_students:
-        raise BadValue(_("Only the files for Canvas and Moodle can leave out draft grades."))
+    is_for_campus = form in {CANVAS, MOODLE, REGISTRAR}
+    if with_drafts is False and not is_for_campus:
+        raise BadValue(_("Only the files for Canvas, Moodle and the registrar can leave out draft grades."))
     if form is None:
         reply = await _in_the_chat(chat, values["page"], values["search"] or "")
         if reply.place and values["column"]:
@@ -121,30 +112,16 @@ async def show_gradebook(chat: Chat, values: GradebookArgs) -> Reply:
     book = await read_gradebook(chat)
     if not book.students:
         return card(_("There are no students yet."), buttons=[menu_button("assignments")])
-    if is_for_students:
-        return await _export_for_students(chat, book, form, with_drafts=with_drafts)
-    reply = await _for_staff(chat, book, form, wants_minimums=values["minimums"])
-    return await with_open_work(chat, reply, assignments_with_drafts(book))
-
-
-async def _export_for_students(chat: Chat, book: Gradebook, form: str, *, with_drafts: bool | None) -> Reply:
-    """Students see the grades in Canvas or Moodle, so it asks before it exports draft grades."""
     drafts = sum(not grade.released for grade in book.grades.values())
-    if drafts and with_drafts is None and not chat.incoming.cannot_be_asked:
-        return _whether_drafts(form, drafts, assignments_with_drafts(book))
-    reply = _files_for_students(book, form, chat.calendar.now(), with_drafts=with_drafts)
-    if book.totals and reply.files:
-        reply = reply.with_line(_("Totals and letters are in the Excel workbook."))
-        reply = replace(reply, buttons=((button(_("Excel workbook"), "gradebook", XLSX),), *reply.buttons))
+    if form in {CANVAS, MOODLE} and drafts and with_drafts is None:
+        if not chat.incoming.cannot_be_asked:
+            return _whether_drafts(form, drafts, assignments_with_drafts(book))
+        with_drafts = True
+    if is_for_campus:
+        reply = export_for_campus(book, form, with_drafts=bool(with_drafts))
+    else:
+        reply = await _for_staff(chat, book, form, wants_minimums=values["minimums"])
     return await with_open_work(chat, reply, assignments_with_drafts(book))
-
-
-def _files_for_students(book: Gradebook, form: str, now: datetime, *, with_drafts: bool | None) -> Reply:
-    if with_drafts is False:
-        book = replace(book, grades={place: grade for place, grade in book.grades.items() if grade.released})
-    if form == CANVAS:
-        return _for_canvas(book, now, with_drafts=with_drafts is not False)
-    return _for_moodle(book, now, with_drafts=with_drafts, whole=form == MOODLE_WHOLE)
 
 
 def assignments_with_drafts(book: Gradebook) -> int:
@@ -174,12 +151,6 @@ def _whether_drafts(form: str, count: int, assignments: int) -> Reply:
             *release_all_button(assignments),
         ],
     )
-
-
-def _about_scores(*, with_drafts: bool) -> str:
-    if with_drafts:
-        return _("Scores include the late penalty. Draft grades are included.")
-    return _("Scores include the late penalty. Work with a draft grade has no score.")
 
 
 async def _in_the_chat(chat: Chat, page: int | None, words: str) -> Reply:
@@ -234,6 +205,7 @@ def export_buttons(chat: Chat) -> list[Button]:
         button(_("Excel workbook"), "gradebook", XLSX),
         button(_("CSV file for Canvas"), "gradebook", CANVAS),
         button(_("CSV file for Moodle"), "gradebook", MOODLE),
+        button(_("Final grades for the registrar"), "gradebook", REGISTRAR),
         button(_("CSV file, one row per grade"), "gradebook", LONG),
         *(total if chat.roles & MAY_ASSIGN else []),
     ]
@@ -267,46 +239,6 @@ async def _picture(headline: str, book: Gradebook, students: Sequence[Progress])
     return await table("gradebook.png", headline, [_("Student"), *_column_titles(newest), _("Total")], rows)
 
 
-def _for_canvas(book: Gradebook, now: datetime, *, with_drafts: bool) -> Reply:
-    whole = [button(_("One file, with empty cells"), "gradebook", CSV)] if with_drafts else []
-    buttons = [*whole, button(_("Gradebook"), "gradebook")]
-    tables = canvas_tables(book)
-    if not tables:
-        return card(_("There are no scores yet."), buttons=buttons)
-    return card(
-        ngettext("{count} file for Canvas", "{count} files for Canvas", len(tables)),
-        _about_scores(with_drafts=with_drafts),
-        _("Each file has only students with a score in all its columns, so no grade in Canvas is cleared."),
-        buttons=buttons,
-        files=table_files("gradebook-canvas", tables, now),
-    )
-
-
-def _for_moodle(book: Gradebook, now: datetime, *, with_drafts: bool | None, whole: bool) -> Reply:
-    buttons = [button(_("Gradebook"), "gradebook")]
-    if whole:
-        tables = [whole_table(book)]
-        effect = _("Work without a score here has a dash, which clears the grade that Moodle has for it.")
-    else:
-        tables = tables_without_gaps(book)
-        effect = _(
-            "Each file has only students with a score in all its columns, so no grade in Moodle is cleared."
-        )
-    if not tables:
-        return card(_("There are no scores yet."), buttons=buttons)
-    if len(tables) > 1:
-        choice = [] if with_drafts is None else ["drafts=yes" if with_drafts else "drafts=no"]
-        buttons.insert(0, button(_("One file, with empty cells"), "gradebook", MOODLE_WHOLE, *choice))
-    return card(
-        ngettext("{count} file for Moodle", "{count} files for Moodle", len(tables)),
-        _about_scores(with_drafts=with_drafts is not False),
-        effect,
-        *moodle_advice(book.assignments),
-        buttons=buttons,
-        files=table_files("gradebook-moodle", tables, now),
-    )
-
-
 def _as_file(book: Gradebook, form: str) -> Reply:
     rows = long_rows(book) if form == LONG else with_exported_scores(canvas_rows(book), book)
     name = "gradebook-long" if form == LONG else "gradebook"
@@ -335,11 +267,6 @@ def _as_file(book: Gradebook, form: str) -> Reply:
                 "become draft grades."
             ),
         ]
-    places = ((student.username, each.id) for student in book.students for each in book.assignments)
-    if form == CSV and any(place not in book.grades for place in places):
-        notes.append(
-            _("In Canvas, an empty cell clears a grade. The usual export for Canvas has no empty cells.")
-        )
     return card(
         ngettext("{name}: {count} row", "{name}: {count} rows", len(rows) - 1, name=f"{name}.{suffix}"),
         *notes,

@@ -136,10 +136,9 @@ def _is_prose(rows: Sequence[Row]) -> bool:
     return 2 * max(widths.values(), default=0) < len(rows)
 
 
-def write(rows: Iterable[Sequence[str]], unescaped: str = "") -> bytes:
-    """A CSV file with these rows. Formulas are escaped, and control characters removed. A cell that is
-    `unescaped` stays as it is."""
-    return codecs.BOM_UTF8 + b"".join(_line(row, unescaped) for row in rows)
+def write(rows: Iterable[Sequence[str]]) -> bytes:
+    """A CSV file with these rows. Formulas are escaped, and control characters removed."""
+    return codecs.BOM_UTF8 + b"".join(map(_line, rows))
 
 
 def write_in_parts(rows: Sequence[Sequence[str]]) -> list[bytes]:
@@ -156,11 +155,11 @@ def write_in_parts(rows: Sequence[Sequence[str]]) -> list[bytes]:
     return [b"".join(part) for part in parts]
 
 
-def _line(row: Sequence[str], unescaped: str = "") -> bytes:
+def _line(row: Sequence[str]) -> bytes:
     out = io.StringIO(newline="")
     csv.writer(out, lineterminator="\r\n").writerow(
         # First the control characters: a formula may follow them.
-        [cell if cell == unescaped else escape_formulas(without_control_characters(cell)) for cell in row]
+        [escape_formulas(without_control_characters(cell)) for cell in row]
     )
     return out.getvalue().encode()
 

@@ -4,10 +4,8 @@ from collections.abc import Callable, Mapping, Sequence
 
 from bot.arguments.assignment_rules import typed_criterion
 from bot.arguments.pass_or_fail import FAIL, PASS
-from bot.client import Grade
+from bot.client import Grade, User
 from bot.content.tables import exported_scores
-from bot.content.tables.gaps import without_gaps
-from bot.content.tables.grade_columns import column_name
 from bot.content.tables.gradebook import Gradebook
 from bot.core.phrases import plain_points
 from bot.replies.grade_lines import is_from_tests
@@ -52,8 +50,7 @@ SUBMISSION_COLUMNS = ("folder", "attempt", "submitted_at", "late")
 LONG_COLUMNS = (*_STUDENT_COLUMNS, *GRADE_COLUMNS)
 
 
-def canvas_rows(book: Gradebook, *, only_points: bool = False) -> list[list[str]]:
-    """`only_points`: also for work that is pass or fail."""
+def canvas_rows(book: Gradebook) -> list[list[str]]:
     titles = [f"{each.title} ({each.id})" for each in book.assignments]
     possible = [plain_points(each.maximum) for each in book.assignments]
     last = [*_total_columns(book, CANVAS_TOTAL, CANVAS_LETTER), *_last_columns(book)]
@@ -63,13 +60,15 @@ def canvas_rows(book: Gradebook, *, only_points: bool = False) -> list[list[str]
     ]
     for student in book.students:
         grades = (book.grade_for(student.username, each.id) for each in book.assignments)
-        scores = [
-            _canvas_score(each) if only_points else _result(each) or _canvas_score(each) for each in grades
-        ]
+        scores = [_result(each) or canvas_score(each) for each in grades]
         totals = _total_cells(book, student.username)
-        person = (student.display_name, "", student.sourced_id, student.username, ", ".join(student.sections))
-        rows.append([*person, *scores, *totals, *_last_cells(book, student.username)])
+        rows.append([*canvas_person(student), *scores, *totals, *_last_cells(book, student.username)])
     return rows
+
+
+def canvas_person(student: User) -> list[str]:
+    """The cells of CANVAS_COLUMNS."""
+    return [student.display_name, "", student.sourced_id, student.username, ", ".join(student.sections)]
 
 
 def with_exported_scores[Cell](rows: Sequence[Sequence[Cell]], book: Gradebook) -> list[list[Cell | str]]:
@@ -77,16 +76,9 @@ def with_exported_scores[Cell](rows: Sequence[Sequence[Cell]], book: Gradebook) 
     cells = [exported_scores.COLUMN, ""]
     for student in book.students:
         grades = {each.id: book.grade_for(student.username, each.id) for each in book.assignments}
-        scores = {id_: _result(grade) or _canvas_score(grade) for id_, grade in grades.items()}
+        scores = {id_: _result(grade) or canvas_score(grade) for id_, grade in grades.items()}
         cells.append(exported_scores.exported_cell(student.username, scores))
     return [[*row, cell] for row, cell in zip(rows, cells, strict=True)]
-
-
-def canvas_tables(book: Gradebook) -> list[bytes]:
-    """The CSV files for Canvas. They have the titles that it matches, and neither gaps nor totals."""
-    head = [*CANVAS_COLUMNS, *(column_name(each, book.assignments) for each in book.assignments)]
-    rows = [head, *(row[: len(head)] for row in canvas_rows(book, only_points=True)[1:])]
-    return without_gaps(rows, head_rows=2, scores=len(book.assignments), gap="")
 
 
 def workbook_rows(book: Gradebook) -> list[list[str | float]]:
@@ -151,7 +143,7 @@ def _result(grade: Grade | None) -> str:
     return PASS if passes(grade.score_hundredths, grade.maximum, grade.pass_percent) else FAIL
 
 
-def _canvas_score(grade: Grade | None) -> str:
+def canvas_score(grade: Grade | None) -> str:
     if grade is None:
         return ""
     return CANVAS_EXCUSED if grade.excused else plain_points(grade.score_hundredths)

@@ -43,6 +43,8 @@ class Gradebook:
     """Disabled students by user name. They can still be in exported files."""
     totals: Mapping[str, CourseTotal] = field(default_factory=dict)
     """The course totals with drafts, by username. Empty if the course total is not defined."""
+    released_totals: Mapping[str, CourseTotal] = field(default_factory=dict)
+    """The totals that the students see. Only after `read_gradebook`."""
     minimums: Mapping[str, tuple[str, str]] = field(default_factory=dict)
     """The worst state and what is still needed, by username. Only after `with_minimums`."""
     has_scale: bool = False
@@ -63,7 +65,8 @@ class Gradebook:
 
     def total_hundredths(self, student: str) -> tuple[int, int]:
         """Score and maximum over all graded assignments, in hundredths of a point."""
-        own = [grade for each in self.assignments if (grade := self.grades.get((student, each.id)))]
+        grades = (self.grades.get((student, each.id)) for each in self.assignments)
+        own = [grade for grade in grades if grade and not grade.excused]
         return sum(grade.score_hundredths for grade in own), sum(grade.maximum for grade in own)
 
 
@@ -94,11 +97,13 @@ async def read_gradebook(chat: Chat) -> Gradebook:
     book = without_withdrawn(with_grades(book, await chat.lms.get_all(Grade)))
     progress = await chat.lms.get_all(Progress)
     totals = {each.student: each.draft_total for each in progress if each.draft_total is not None}
+    released = {each.student: each.total for each in progress if each.total is not None}
+    book = replace(book, totals=totals, released_totals=released)
     if not any(total.undecided for total in totals.values()):
-        return replace(book, totals=totals)
+        return book
     rules = await chat.lms.get_only(CourseRules)
     has_scale = bool(rules.letters.letters or rules.number_grades)
-    return replace(book, totals=totals, has_scale=has_scale, has_undecided_work=True)
+    return replace(book, has_scale=has_scale, has_undecided_work=True)
 
 
 async def with_minimums(chat: Chat, book: Gradebook) -> Gradebook:

@@ -4,10 +4,13 @@ import csv
 
 import pytest
 
+from bot.core.messages import OutgoingFile, Reply
+from bot.core.richtext import plain
 from tests.bot.web.client import buttons_of, text_of
 from tests.bot.web.panels import hand_in, overview, place, titles
 from tests.bot.web.timely_notes import HOUR, confirm, room
 from tests.cards.course import _archive
+from tests.main_buttons.tables import tables
 
 __all__ = ["room"]
 
@@ -21,7 +24,7 @@ async def test_files_for_other_systems_have_drafts_only_after_a_choice(room):
     await confirm(grace, "/release A1", "Release")
     assert (await grace.say("/gradebook canvas", blocks=True))["files"]
     await confirm(grace, "/importgrades", "Import", grades=b"username,A1\nlinus,55\n")
-    for form in ("canvas", "moodle", "moodle-whole"):
+    for form in ("canvas", "moodle"):
         assert not (await grace.say(f"/gradebook {form}"))["files"]
         for label, has_draft in (("Only released grades", False), ("Include draft grades", True)):
             assert not (await grace.say(f"/gradebook {form}", blocks=True))["files"]
@@ -124,7 +127,7 @@ async def test_an_import_asks_about_the_late_penalty_only_if_that_changes_a_scor
         assert unchanged in await send(b"username,Essay\nlinus,7\nada,%d" % score)
 
 
-@pytest.mark.parametrize("form", ["csv", "xlsx", "long", "canvas", "moodle", "moodle-whole"])
+@pytest.mark.parametrize("form", ["csv", "xlsx", "long", "canvas", "moodle"])
 async def test_an_export_imports_back_without_a_second_late_penalty(room, form):
     async def send(content: bytes, option: str = "") -> str:
         await grace.say("/cancel")
@@ -233,15 +236,33 @@ async def test_staff_decide_about_points_that_repeat_a_reduced_score(room, comma
     assert await imported() == [scores[0] - 1, 1, scores[1] - 1]
 
 
-async def test_the_files_for_other_systems_lead_to_the_letters(room):
+async def test_totals_for_other_systems_and_the_registrar_have_only_released_grades(room):
+    async def exported(form: str) -> tuple[str, list[list[str]]]:
+        reply = await grace.say(f"/gradebook {form}", blocks=True)
+        reply = reply if reply["files"] else await grace.press("Only released grades")
+        (file,) = reply["files"]
+        sent = OutgoingFile(file["name"], "", await grace.download(file))
+        (rows,) = tables(Reply(plain(""), files=(sent,)))
+        return text_of(reply), [[*row.values()] for row in rows]
+
     grace = await room.open("grace")
-    await confirm(grace, "/newassignment Exam 100 +1h paper=yes Room 1.")
-    await confirm(grace, "/importgrades", "Import", grades=b"username,A1\nada,77\n")
-    await confirm(grace, "/weights Exams 100: A1")
+    for title in ("Exam", "Oral"):
+        await confirm(grace, f"/newassignment {title} 100 +1h paper=yes Room 1.")
+    await confirm(grace, "/weights Exams 100: A1 A2")
     await confirm(grace, "/letters A 90, B 70, F")
-    for form in ("canvas", "moodle"):
-        assert "Totals and letters" in text_of(await grace.say(f"/gradebook {form} drafts=yes", blocks=True))
-        assert (await grace.press("Excel workbook"))["files"][0]["name"] == "gradebook.xlsx"
+    await confirm(grace, "/importgrades", "Import", grades=b"username,A1\nada,77\nlinus,95\n")
+    await confirm(grace, "/release A1", "Release")
+    await confirm(grace, "/importgrades", "Import", grades=b"username,A2\nada,11\n")
+    for is_hidden in (False, True):
+        for form in ("canvas", "moodle"):
+            assert [row[-2:] for row in (await exported(form))[1][-2:]] == [["77", "77"], ["95", "95"]]
+        text, rows = await exported("registrar")
+        assert rows == [["", "Ada", "", ""], ["", "Edsger", "", ""], ["", "Linus", "95", "A"]]
+        assert "2 students have no result yet" in text
+        await confirm(grace, "/release A2", "Release")
+        assert (await exported("registrar"))[1][0] == ["", "Ada", "44", "F"]
+        if not is_hidden:
+            await confirm(grace, "/hidegrades A2", "Hide")
 
 
 async def test_several_files_are_offered_only_to_commands_that_keep_them(room):

@@ -3,7 +3,6 @@
 import csv
 import io
 import re
-import zipfile
 from collections.abc import Callable
 from dataclasses import replace
 from io import BytesIO
@@ -15,14 +14,14 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot.client import User
+from bot.commands.gradebook.campus_exports import export_for_campus
 from bot.content.tables import csv_files
+from bot.content.tables.campus_files import canvas_table, moodle_table, only_graded
 from bot.content.tables.csv_files import ROWS_MAX, BadSheet
-from bot.content.tables.gaps import FILES_MAX, table_files
 from bot.content.tables.grade_columns import guess_columns, parse_grade_columns
-from bot.content.tables.grade_export import canvas_rows, canvas_tables, long_rows, workbook_rows
+from bot.content.tables.grade_export import canvas_rows, long_rows, workbook_rows
 from bot.content.tables.grade_files import FoundGrade, read_grades
 from bot.content.tables.gradebook import Gradebook, without_withdrawn
-from bot.content.tables.moodle import tables_without_gaps, whole_table
 from bot.content.tables.workbooks import write_workbook
 from bot.core.bad_values import BadValue
 from tests.bot.commands.gradebook.sample_book import (
@@ -30,7 +29,6 @@ from tests.bot.commands.gradebook.sample_book import (
     BOOK,
     LINUS,
     NAMED,
-    NOW,
     TITLED,
     assignment,
     book,
@@ -63,47 +61,44 @@ def test_canvas_gets_its_columns_and_scores_after_lateness() -> None:
     ]
 
 
-def test_moodle_gets_numbers_or_dashes_and_no_ids_with_gaps() -> None:
+def test_moodle_gets_only_numbers_and_no_ids_with_gaps() -> None:
     grades = {**BOOK.grades, ("linus", "A2"): replace(graded(LINUS, "A2", 0), excused=True)}
-    content = whole_table(replace(BOOK, grades=grades))
+    content = csv_files.write(moodle_table(replace(BOOK, grades=grades)))
     assert cells(content) == [
-        ["Username", "Full name", "Work A1", "Work A2"],
-        ["ada", "'=Ada", "13.5", "7"],
-        ["linus", "Linus", "-", "-"],
+        ["Username", "Full name", "Work A1", "Work A2", "Homeroom total"],
+        ["ada", "'=Ada", "13.5", "7", "51.25"],
+        ["linus", "Linus", "", "", ""],
     ]
     assert [each.score_hundredths for each in read(content).grades] == [1350, 700]
 
 
-def test_moodle_gets_every_score_and_no_cell_that_clears_a_grade() -> None:
-    tables = tables_without_gaps(replace(BOOK, assignments=[*BOOK.assignments, assignment("A3")]))
-    assert [cells(file.content) for file in table_files("a", tables, NOW)] == [
-        [["Username", "Full name", "Work A1"], ["ada", "'=Ada", "13.5"]],
-        [["Username", "Full name", "Work A2"], ["ada", "'=Ada", "7"], ["linus", "Linus", "20"]],
-    ]
-    (many,) = table_files("a", tables * FILES_MAX, NOW)
-    archive = zipfile.ZipFile(io.BytesIO(many.content))
-    assert list(map(archive.read, archive.namelist())) == tables * FILES_MAX
+def test_the_registrar_gets_numbers_and_names_as_text() -> None:
+    (file,) = export_for_campus(BOOK, "registrar", with_drafts=True).files
+    *row, _grade = openpyxl.load_workbook(BytesIO(file.content)).active[2]
+    assert [(cell.value, cell.data_type) for cell in row] == [("007", "s"), ("=Ada", "s"), (51.25, "n")]
 
 
 @pytest.mark.parametrize("title", ["Work A2", "A2", "Section", "Email", "Final Score", "Lab (2)", "?", "=1"])
 def test_a_column_comes_back_to_its_assignment_whatever_the_title(title: str) -> None:
     of = replace(BOOK, assignments=(replace(assignment("A1"), title=title), assignment("A2")))
     assert read(csv_files.write(canvas_rows(of)), of) == read(csv_files.write(canvas_rows(BOOK)))
-    assert [read(table, of) for table in canvas_tables(of)] == list(map(read, canvas_tables(BOOK)))
+    assert read(csv_files.write(canvas_table(of)), of) == read(csv_files.write(canvas_table(BOOK)))
 
 
 def test_a_column_comes_back_beside_a_withdrawn_assignment_of_the_same_title() -> None:
     twin = replace(assignment("A3"), title="Work A1", withdrawn=True)
     of = replace(BOOK, assignments=(twin, *BOOK.assignments))
-    tables = canvas_tables(without_withdrawn(of))
-    assert [read(table, of) for table in tables] == list(map(read, tables))
+    table = csv_files.write(canvas_table(without_withdrawn(of)))
+    assert read(table, of) == read(table)
 
 
-def test_canvas_gets_every_score_and_no_cell_that_clears_a_grade() -> None:
-    tables = canvas_tables(replace(BOOK, assignments=(*BOOK.assignments, assignment("A3"))))
-    assert [[row[3:] for row in cells(table)] for table in tables] == [
-        [["SIS Login ID", "Section", "Work A1"], ["", "", "20"], ["ada", "", "13.5"]],
-        [["SIS Login ID", "Section", "Work A2"], ["", "", "20"], ["ada", "", "7"], ["linus", "", "20"]],
+def test_canvas_gets_every_score_and_the_total_but_no_column_without_a_grade() -> None:
+    rows = canvas_table(only_graded(replace(BOOK, assignments=(*BOOK.assignments, assignment("A3")))))
+    assert [row[3:] for row in rows] == [
+        ["SIS Login ID", "Section", "Work A1", "Work A2", "Homeroom total"],
+        ["", "", "20", "20", "100"],
+        ["ada", "", "13.5", "7", "51.25"],
+        ["linus", "", "", "20", "100"],
     ]
 
 
