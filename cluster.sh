@@ -16,7 +16,7 @@ Installs what it needs into .venv on first use.
 ./cluster.sh chat [USER]             open the chat; USER is a user of the demo course
 ./cluster.sh sync FOLDER             make the course match a folder; with --export, write the course into one
 ./cluster.sh telegram                run the Telegram bot, with the token in TELEGRAM_BOT_TOKEN
-./cluster.sh runner                  test students' programs on this machine, from now on
+./cluster.sh runner [PACKAGE...]     test students' programs on this machine, with these Python packages too
 ./cluster.sh test [PYTEST ARGUMENTS] run the quick tests; with -m slow, the slow ones
 
 sudo ./cluster.sh install HOST       on a Debian or Ubuntu server, install a course at https://HOST/;
@@ -292,14 +292,13 @@ if [ -d $SERVER_FOLDER ]; then
     fi
 fi
 case "$command" in
-    runner) need; run_homeroom restart runner "$@" ;;
     lmsctl)
         need
         config=$PWD/.homeroom/$(cat .homeroom/current 2>/dev/null || true)/cluster.toml lmsctl=$PWD/.venv/bin/lmsctl
         cd "$HOMEROOM_CALLED_FROM"
         exec "$lmsctl" --config "$config" "$@"
         ;;
-    demo | new | chat | sync | telegram | up | down | status | kill | restart | add | remove | roll | logs | watch) need; run_homeroom "$command" "$@" ;;
+    demo | new | chat | sync | runner | telegram | up | down | status | kill | restart | add | remove | roll | logs | watch) need; run_homeroom "$command" "$@" ;;
     test)
         if [ "$(uname -sm)" = "Darwin x86_64" ]; then
             echo "The tests need PyTorch, which no longer supports Macs with Intel processors. The other commands do not need it." >&2

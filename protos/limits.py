@@ -165,6 +165,8 @@ ENVIRONMENT_NAME: Final = re.compile(r"[a-z0-9][a-z0-9._-]{0,39}", re.ASCII)
 """Also the name of a runner."""
 ENVIRONMENTS_MAX: Final = 20
 """The environments of one runner."""
+MODULES_CHARACTERS_MAX: Final = 20_000
+"""The names of the Python modules in one environment."""
 TEST_COMMAND_CHARACTERS_MAX: Final = 1_000
 STUDENT_FILES_MAX: Final = 100
 HAND_IN_CHARACTERS_MAX: Final = 2_000

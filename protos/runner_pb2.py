@@ -166,7 +166,7 @@ except AttributeError:
   protos_dot_lms_dot_tutoring__pb2 = protos_dot_lms__pb2.protos.lms.tutoring_pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x13protos/runner.proto\x12\rlms.runner.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x10protos/lms.proto\"s\n\x0f\x43laimRunRequest\x12\x46\n\x0c\x65nvironments\x18\x01 \x03(\x0b\x32\x1a.lms.runner.v1.EnvironmentB\x14\x9a\xb5\x18\x10\x45NVIRONMENTS_MAX\x12\x18\n\x0fknows_exercises\x18\x94\n \x01(\x08\"c\n\x0b\x45nvironment\x12%\n\x04name\x18\x01 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x12-\n\x0b\x64\x65scription\x18\x02 \x01(\tB\x18\x92\xb5\x18\x14TITLE_CHARACTERS_MAX\"3\n\x10\x43laimRunResponse\x12\x1f\n\x03run\x18\x01 \x01(\x0b\x32\x12.lms.runner.v1.Run\"\xf0\x02\n\x03Run\x12\r\n\x05\x63laim\x18\x01 \x01(\t\x12\x15\n\rlease_seconds\x18\x02 \x01(\r\x12,\n\x08settings\x18\x03 \x01(\x0b\x32\x1a.lms.v1.AutograderSettings\x12\x1b\n\x05\x66iles\x18\x04 \x03(\x0b\x32\x0c.lms.v1.File\x12\x0c\n\x04text\x18\x05 \x01(\t\x12\x18\n\x10\x61ssignment_title\x18\x06 \x01(\t\x12\x0e\n\x06points\x18\x07 \x01(\r\x12\x0f\n\x07\x61ttempt\x18\x08 \x01(\r\x12\x30\n\x0csubmitted_at\x18\t \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\'\n\x03\x64ue\x18\n \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12*\n\x06\x63utoff\x18\x0b \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12(\n\x0bsetup_check\x18\x94\n \x01(\x0e\x32\x12.lms.v1.SetupCheck\"P\n\x16\x44ownloadRunFileRequest\x12&\n\x05\x63laim\x18\x01 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x12\x0e\n\x06sha256\x18\x02 \x01(\t\";\n\x11RenewClaimRequest\x12&\n\x05\x63laim\x18\x01 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\"\x14\n\x12RenewClaimResponse\"^\n\x10ReportRunRequest\x12&\n\x05\x63laim\x18\x01 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x12\"\n\x06report\x18\x02 \x01(\x0b\x32\x12.lms.v1.TestReport\"\x13\n\x11ReportRunResponse2\xd5\x02\n\rRunnerService\x12K\n\x08\x43laimRun\x12\x1e.lms.runner.v1.ClaimRunRequest\x1a\x1f.lms.runner.v1.ClaimRunResponse\x12T\n\x0f\x44ownloadRunFile\x12%.lms.runner.v1.DownloadRunFileRequest\x1a\x18.lms.v1.DownloadResponse0\x01\x12Q\n\nRenewClaim\x12 .lms.runner.v1.RenewClaimRequest\x1a!.lms.runner.v1.RenewClaimResponse\x12N\n\tReportRun\x12\x1f.lms.runner.v1.ReportRunRequest\x1a .lms.runner.v1.ReportRunResponseb\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x13protos/runner.proto\x12\rlms.runner.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x10protos/lms.proto\"s\n\x0f\x43laimRunRequest\x12\x46\n\x0c\x65nvironments\x18\x01 \x03(\x0b\x32\x1a.lms.runner.v1.EnvironmentB\x14\x9a\xb5\x18\x10\x45NVIRONMENTS_MAX\x12\x18\n\x0fknows_exercises\x18\x94\n \x01(\x08\"\x90\x01\n\x0b\x45nvironment\x12%\n\x04name\x18\x01 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x12-\n\x0b\x64\x65scription\x18\x02 \x01(\tB\x18\x92\xb5\x18\x14TITLE_CHARACTERS_MAX\x12+\n\x07modules\x18\x03 \x01(\tB\x1a\x92\xb5\x18\x16MODULES_CHARACTERS_MAX\"3\n\x10\x43laimRunResponse\x12\x1f\n\x03run\x18\x01 \x01(\x0b\x32\x12.lms.runner.v1.Run\"\xf0\x02\n\x03Run\x12\r\n\x05\x63laim\x18\x01 \x01(\t\x12\x15\n\rlease_seconds\x18\x02 \x01(\r\x12,\n\x08settings\x18\x03 \x01(\x0b\x32\x1a.lms.v1.AutograderSettings\x12\x1b\n\x05\x66iles\x18\x04 \x03(\x0b\x32\x0c.lms.v1.File\x12\x0c\n\x04text\x18\x05 \x01(\t\x12\x18\n\x10\x61ssignment_title\x18\x06 \x01(\t\x12\x0e\n\x06points\x18\x07 \x01(\r\x12\x0f\n\x07\x61ttempt\x18\x08 \x01(\r\x12\x30\n\x0csubmitted_at\x18\t \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\'\n\x03\x64ue\x18\n \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12*\n\x06\x63utoff\x18\x0b \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12(\n\x0bsetup_check\x18\x94\n \x01(\x0e\x32\x12.lms.v1.SetupCheck\"P\n\x16\x44ownloadRunFileRequest\x12&\n\x05\x63laim\x18\x01 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x12\x0e\n\x06sha256\x18\x02 \x01(\t\";\n\x11RenewClaimRequest\x12&\n\x05\x63laim\x18\x01 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\"\x14\n\x12RenewClaimResponse\"^\n\x10ReportRunRequest\x12&\n\x05\x63laim\x18\x01 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x12\"\n\x06report\x18\x02 \x01(\x0b\x32\x12.lms.v1.TestReport\"\x13\n\x11ReportRunResponse2\xd5\x02\n\rRunnerService\x12K\n\x08\x43laimRun\x12\x1e.lms.runner.v1.ClaimRunRequest\x1a\x1f.lms.runner.v1.ClaimRunResponse\x12T\n\x0f\x44ownloadRunFile\x12%.lms.runner.v1.DownloadRunFileRequest\x1a\x18.lms.v1.DownloadResponse0\x01\x12Q\n\nRenewClaim\x12 .lms.runner.v1.RenewClaimRequest\x1a!.lms.runner.v1.RenewClaimResponse\x12N\n\tReportRun\x12\x1f.lms.runner.v1.ReportRunRequest\x1a .lms.runner.v1.ReportRunResponseb\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -179,6 +179,8 @@ if not _descriptor._USE_C_DESCRIPTORS:
   _globals['_ENVIRONMENT'].fields_by_name['name']._serialized_options = b'\222\265\030\023NAME_CHARACTERS_MAX'
   _globals['_ENVIRONMENT'].fields_by_name['description']._loaded_options = None
   _globals['_ENVIRONMENT'].fields_by_name['description']._serialized_options = b'\222\265\030\024TITLE_CHARACTERS_MAX'
+  _globals['_ENVIRONMENT'].fields_by_name['modules']._loaded_options = None
+  _globals['_ENVIRONMENT'].fields_by_name['modules']._serialized_options = b'\222\265\030\026MODULES_CHARACTERS_MAX'
   _globals['_DOWNLOADRUNFILEREQUEST'].fields_by_name['claim']._loaded_options = None
   _globals['_DOWNLOADRUNFILEREQUEST'].fields_by_name['claim']._serialized_options = b'\222\265\030\023NAME_CHARACTERS_MAX'
   _globals['_RENEWCLAIMREQUEST'].fields_by_name['claim']._loaded_options = None
@@ -187,22 +189,22 @@ if not _descriptor._USE_C_DESCRIPTORS:
   _globals['_REPORTRUNREQUEST'].fields_by_name['claim']._serialized_options = b'\222\265\030\023NAME_CHARACTERS_MAX'
   _globals['_CLAIMRUNREQUEST']._serialized_start=89
   _globals['_CLAIMRUNREQUEST']._serialized_end=204
-  _globals['_ENVIRONMENT']._serialized_start=206
-  _globals['_ENVIRONMENT']._serialized_end=305
-  _globals['_CLAIMRUNRESPONSE']._serialized_start=307
-  _globals['_CLAIMRUNRESPONSE']._serialized_end=358
-  _globals['_RUN']._serialized_start=361
-  _globals['_RUN']._serialized_end=729
-  _globals['_DOWNLOADRUNFILEREQUEST']._serialized_start=731
-  _globals['_DOWNLOADRUNFILEREQUEST']._serialized_end=811
-  _globals['_RENEWCLAIMREQUEST']._serialized_start=813
-  _globals['_RENEWCLAIMREQUEST']._serialized_end=872
-  _globals['_RENEWCLAIMRESPONSE']._serialized_start=874
-  _globals['_RENEWCLAIMRESPONSE']._serialized_end=894
-  _globals['_REPORTRUNREQUEST']._serialized_start=896
-  _globals['_REPORTRUNREQUEST']._serialized_end=990
-  _globals['_REPORTRUNRESPONSE']._serialized_start=992
-  _globals['_REPORTRUNRESPONSE']._serialized_end=1011
-  _globals['_RUNNERSERVICE']._serialized_start=1014
-  _globals['_RUNNERSERVICE']._serialized_end=1355
+  _globals['_ENVIRONMENT']._serialized_start=207
+  _globals['_ENVIRONMENT']._serialized_end=351
+  _globals['_CLAIMRUNRESPONSE']._serialized_start=353
+  _globals['_CLAIMRUNRESPONSE']._serialized_end=404
+  _globals['_RUN']._serialized_start=407
+  _globals['_RUN']._serialized_end=775
+  _globals['_DOWNLOADRUNFILEREQUEST']._serialized_start=777
+  _globals['_DOWNLOADRUNFILEREQUEST']._serialized_end=857
+  _globals['_RENEWCLAIMREQUEST']._serialized_start=859
+  _globals['_RENEWCLAIMREQUEST']._serialized_end=918
+  _globals['_RENEWCLAIMRESPONSE']._serialized_start=920
+  _globals['_RENEWCLAIMRESPONSE']._serialized_end=940
+  _globals['_REPORTRUNREQUEST']._serialized_start=942
+  _globals['_REPORTRUNREQUEST']._serialized_end=1036
+  _globals['_REPORTRUNRESPONSE']._serialized_start=1038
+  _globals['_REPORTRUNRESPONSE']._serialized_end=1057
+  _globals['_RUNNERSERVICE']._serialized_start=1060
+  _globals['_RUNNERSERVICE']._serialized_end=1401
 # @@protoc_insertion_point(module_scope)

@@ -57,19 +57,23 @@ class Environment(_message.Message):
 
     NAME_FIELD_NUMBER: _builtins.int
     DESCRIPTION_FIELD_NUMBER: _builtins.int
+    MODULES_FIELD_NUMBER: _builtins.int
     name: _builtins.str
     """Up to 40 of a-z, 0-9, ".", "_" and "-". Tests that name no environment get "default"."""
     description: _builtins.str
     """One line of up to 200 characters, such as "Python 3.12, pytest, gcc"."""
+    modules: _builtins.str
+    """The Python modules that can be imported besides the standard library, separated by spaces. Empty if they are unknown."""
     def __init__(
         self,
         *,
         name: _builtins.str = ...,
         description: _builtins.str = ...,
+        modules: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["description", b"description", "name", b"name"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["description", b"description", "modules", b"modules", "name", b"name"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -254,8 +254,7 @@ def _student_files(kind: Kind, command: str, tree: Files, solutions: Files) -> l
     if kind == lms.TEST_KIND_NBGRADER:
         return sorted(set(map(name_of, notebooks.nbgrader_sources(tree))))
     if kind == lms.TEST_KIND_OTTER:
-        names = sorted(set(map(name_of, notebooks.otter_notebooks(tree))))
-        return names if len(names) == 1 else ["*.ipynb"]
+        return notebooks.otter_student_files(tree)
     return _files_for_commands(kind, command, tree, solutions)
 
 

@@ -13,6 +13,7 @@ from lms_cluster.api.limits import Admission, Deadline
 from lms_cluster.classroom.autograding.queue import run_for_runner, waiting_runs
 from lms_cluster.classroom.autograding.reports import check_report
 from lms_cluster.classroom.autograding.runners import check_environments, environments_of, runner_name
+from lms_cluster.classroom.rules_versions import MODULES_VERSION
 from lms_cluster.errors import LmsError, invalid_field, lms_error
 from lms_cluster.node.replication import Proposer, Reader, not_leader_error
 from lms_cluster.node.run_claims import RunClaims
@@ -157,7 +158,10 @@ class RunnerService(RunnerServiceServicer):
         return token_sha256
 
     async def _record_environments(self, request: runner.ClaimRunRequest, token_sha256: bytes) -> None:
-        named = {each.name: each.description for each in request.environments}
+        if self.proposer.rules_version() < MODULES_VERSION:
+            for each in request.environments:
+                each.ClearField("modules")
+        named = {each.name: (each.description, each.modules) for each in request.environments}
         if named != self.reader.read_now(lambda: environments_of(runner_name(token_sha256))):
             record = RecordEnvironments(token_sha256=token_sha256, environments=request.environments)
             check_environments(record)

@@ -259,3 +259,5 @@ REPLACED_FILES_VERSION: Final = 16
 """An undo brings back the earlier content of a material, and the earlier files of an assignment."""
 RETURNING_WORK_VERSION: Final = 16
 """An assignment that students have had is announced as open, and not as new, when it is published again."""
+MODULES_VERSION: Final = 16
+"""A runner names the Python modules of each environment."""

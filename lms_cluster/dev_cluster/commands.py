@@ -19,6 +19,7 @@ from lms_cluster.dev_cluster.local_runner import RUNNER
 from lms_cluster.dev_cluster.process import started_in, stop_together
 from lms_cluster.dev_cluster.web_chat import WEB
 from lms_cluster.lmsctl.cluster import status_table
+from lms_cluster.runner.packages import NotInstalled, add_packages
 
 
 def up(arguments: argparse.Namespace) -> None:
@@ -89,6 +90,18 @@ def restart(arguments: argparse.Namespace) -> None:
     show(cluster)
 
 
+def runner(arguments: argparse.Namespace) -> None:
+    cluster = LocalCluster.open(current(HOME))
+    if arguments.packages:
+        try:
+            add_packages(cluster.runner.packages, arguments.packages)
+        except NotInstalled as error:
+            raise ClusterError(str(error)) from None
+    cluster.runner.process.stop()
+    cluster.start_runner()
+    show(cluster)
+
+
 def logs(arguments: argparse.Namespace) -> None:
     cluster = LocalCluster.open(current(HOME))
     names = (
@@ -153,6 +166,9 @@ def add_commands(commands: argparse._SubParsersAction[argparse.ArgumentParser]) 
     command = commands.add_parser("restart", help="start a node again")
     command.add_argument("node", help='a node, "tutor", "web" or "runner"')
     command.set_defaults(run=restart)
+    command = commands.add_parser("runner", help="test students' programs on this machine")
+    command.add_argument("packages", nargs="*", metavar="PACKAGE", help="Python packages to add")
+    command.set_defaults(run=runner)
     command = commands.add_parser("add", help="add a node")
     command.add_argument("node", nargs="?", help="its id; the next free one by default")
     command.set_defaults(run=add)

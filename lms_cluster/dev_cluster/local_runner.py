@@ -25,6 +25,11 @@ class LocalRunner:
         return (self.folder / TOKEN_FILE).exists()
 
     @property
+    def packages(self) -> Path:
+        """All classrooms share them."""
+        return self.folder.parent / "runner.packages"
+
+    @property
     def process(self) -> Process:
         """Without the nodes' addresses, so that it is found after they have changed."""
         arguments = ("--token-file", str(self.folder / TOKEN_FILE))
@@ -40,6 +45,6 @@ class LocalRunner:
             raise SandboxError(f"Programs could read {self.folder}. Move the classroom.")
         Sandbox(environment).check()
         write_atomically(self.folder / TOKEN_FILE, new_token().encode(), mode=0o600)
-        options = ("--nodes", ",".join(config.addresses.values()))
+        options = ("--nodes", ",".join(config.addresses.values()), "--packages", str(self.packages))
         tls = ("--tls", str(config.tls)) if config.tls else ()
         replace(process, arguments=(*process.arguments, *options, *tls)).start()

@@ -5,11 +5,13 @@ import asyncio
 import os
 import re
 import signal
+import sys
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 from typing import Final
 
+from lms_cluster.runner import packages
 from lms_cluster.runner.cgroups import Cgroup
 from lms_cluster.runner.client import ClusterClient, NotAdmitted, Refused
 from lms_cluster.runner.environments import Environment
@@ -18,7 +20,7 @@ from lms_cluster.runner.reports import cut, plain
 from lms_cluster.runner.sandbox import Sandbox, SandboxError, Task
 from lms_cluster.runner.slots import Runner
 from protos import runner_pb2 as api
-from protos.limits import DEFAULT_ENVIRONMENT, ENVIRONMENT_NAME, ENVIRONMENTS_MAX
+from protos.limits import DEFAULT_ENVIRONMENT, ENVIRONMENT_NAME, ENVIRONMENTS_MAX, MODULES_CHARACTERS_MAX
 from protos.shared.logs import Logger, log_to_stderr
 from protos.shared.plaintext import first_beyond_loopback
 from protos.shared.tls import RUNNER, Certificate
@@ -36,6 +38,12 @@ for name in ("pytest", "gradescope_utils", "numpy", "pandas", "nbgrader", "otter
 for name in gcc g++ make javac mvn node jest go rustc ghc Rscript
 do type $name &>/dev/null && echo $name; done
 """
+_LIST_MODULES: Final = """
+python3 -I -c 'import os, sys
+for folder in filter(os.path.isdir, sys.path):
+    for name in os.listdir(folder):
+        name.endswith("-info") or print(name.partition(".")[0])' 2>/dev/null
+"""
 
 
 class CannotStart(Exception):
@@ -45,6 +53,11 @@ class CannotStart(Exception):
 def main() -> None:
     parser = _parser()
     arguments = parser.parse_args()
+    if arguments.add:
+        try:
+            return packages.add_packages(arguments.packages, arguments.add)
+        except packages.NotInstalled as error:
+            parser.exit(1, f"{error}\n")
     if not arguments.check and not (arguments.nodes and arguments.token_file):
         parser.error("--nodes and --token-file are required, except with --check")
     if not (arguments.tls or arguments.no_tls) and (remote := first_beyond_loopback(arguments.nodes or ())):
@@ -55,9 +68,7 @@ def main() -> None:
     log_to_stderr()
     try:
         sandboxes = _sandboxes(arguments)
-        offered = [
-            api.Environment(name=name, description=_describe(each)) for name, each in sandboxes.items()
-        ]
+        offered = [_described(name, each) for name, each in sandboxes.items()]
         if not arguments.cgroup:
             log.warning(
                 "without --cgroup, the memory limit does not count pipes, sockets and unmapped shared memory"
@@ -88,6 +99,10 @@ def _parser() -> argparse.ArgumentParser:
         default=[],
         metavar="NAME=DIR[:DIR…]",
         help="offer these folders under this name; repeat it for several",
+    )
+    parser.add_argument("--add", nargs="+", metavar="PACKAGE", help="only install these Python packages")
+    parser.add_argument(
+        "--packages", type=Path, default=packages.FOLDER, metavar="DIR", help="for --add (%(default)s)"
     )
     cpus = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else 1
     parser.add_argument("--slots", type=_count, default=cpus, metavar="N", help="runs at once (%(default)s)")
@@ -122,7 +137,10 @@ def _environment(text: str) -> tuple[str, Environment]:
 
 def _sandboxes(arguments: argparse.Namespace) -> dict[str, Sandbox]:
     """Raises CannotStart, SandboxError."""
-    environments = {DEFAULT_ENVIRONMENT: Environment.own(), **dict(arguments.environment)}
+    default = (
+        Environment([arguments.packages.absolute()]) if arguments.packages.is_dir() else Environment.own()
+    )
+    environments = {DEFAULT_ENVIRONMENT: default, **dict(arguments.environment)}
     if len(environments) > ENVIRONMENTS_MAX:
         raise CannotStart(f"A runner can have at most {ENVIRONMENTS_MAX} environments.")
     for name, environment in environments.items():
@@ -139,10 +157,18 @@ def _sandboxes(arguments: argparse.Namespace) -> dict[str, Sandbox]:
     return sandboxes
 
 
-def _describe(sandbox: Sandbox) -> str:
+def _described(name: str, sandbox: Sandbox) -> api.Environment:
     """Raises SandboxError."""
-    programs = plain(sandbox.run(Task(["bash", "-c", _LIST_PROGRAMS]), Limits()).output).splitlines()
-    return cut(", ".join(programs), _DESCRIPTION_CHARACTERS_MAX)
+    programs, modules = (
+        plain(sandbox.run(Task(["bash", "-c", script]), Limits()).output).splitlines()
+        for script in (_LIST_PROGRAMS, _LIST_MODULES)
+    )
+    listed = " ".join(sorted(set(filter(str.isidentifier, modules)) - sys.stdlib_module_names))
+    return api.Environment(
+        name=name,
+        description=cut(", ".join(programs), _DESCRIPTION_CHARACTERS_MAX),
+        modules=listed if len(listed) <= MODULES_CHARACTERS_MAX else "",
+    )
 
 
 async def _serve(

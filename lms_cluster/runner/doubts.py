@@ -176,7 +176,7 @@ def require_modules(errors: str, space: Workspace) -> None:
     if names := missing & (needed | LIBRARIES):
         raise BrokenTests(
             f"The tests import {min(names)}, which the environment does not have. "
-            "Give the runner one that has it with --environment, or ask your IT support. "
+            "Add its package with ./cluster.sh runner PACKAGE, or ask your IT support. "
             "If students write it, add its file to hand_in.",
             FailureReason.MISSING_LIBRARY,
         )

@@ -191,6 +191,7 @@ class TestEnvironment:
     id: str = ""
     description: str = ""
     runners: int = 0
+    modules: tuple[str, ...] = ()
 
 
 class TestKind(Enum):

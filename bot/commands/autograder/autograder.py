@@ -40,7 +40,13 @@ from bot.content.autograder.overview import (
     action_button,
     rerun_button,
 )
-from bot.content.autograder.packing import ARCHIVE_NAME, CHECKED_BYTES_MAX, ZIP, packed, remarks_on_tests
+from bot.content.autograder.packing import (
+    ARCHIVE_NAME,
+    ZIP,
+    missing_imports,
+    packed,
+    remarks_on_tests,
+)
 from bot.core import phrases
 from bot.core.bad_values import BadFiles, BadValue
 from bot.core.blocks import Listing
@@ -57,7 +63,7 @@ from bot.core.richtext import Content
 from bot.core.turn import repeatable
 from bot.replies import PAGE, button, card, download_file, paginate, saved_card, upload_files
 from protos.errors import FIELD_ERRORS
-from protos.limits import FILE_BYTES_MAX
+from protos.limits import DEFAULT_ENVIRONMENT, FILE_BYTES_MAX
 
 EXAMPLE = "/tests A1 rerun"
 CHANGES_ON_PAGE = 25
@@ -309,11 +315,16 @@ async def _settings_question(chat: Chat, values: TestsArgs) -> Reply | None:
 
 
 async def _remarks_on_files(chat: Chat, settings: AutograderSettings, files: Sequence[FileRef]) -> list[str]:
-    if not files or (size := sum(file.size for file in files)) > CHECKED_BYTES_MAX:
+    if not files:
         return []
-    async with chat.lms.room_for(size):
+    environments = {each.id: each.modules for each in await chat.lms.get_all(TestEnvironment)}
+    modules = environments.get(settings.environment or DEFAULT_ENVIRONMENT, ())
+    async with chat.lms.room_for(sum(file.size for file in files)):
         contents = {file.name: await chat.fetch(file) for file in files}
-        return await asyncio.to_thread(remarks_on_tests, settings, contents)
+        return [
+            *await asyncio.to_thread(remarks_on_tests, settings, contents),
+            *await asyncio.to_thread(missing_imports, settings, contents, modules),
+        ]
 
 
 def _criterion_hint(assignment: Assignment, settings: AutograderSettings) -> list[str]:

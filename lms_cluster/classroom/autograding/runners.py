@@ -6,11 +6,12 @@ from lms_cluster.classroom.autograding.settings import check_short_name
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.operations import AuditPolicy, collection, command
 from lms_cluster.classroom.permissions import CLUSTER, STAFF
+from lms_cluster.classroom.rules_versions import MODULES_VERSION
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import RecordEnvironments
-from protos.limits import ENVIRONMENTS_MAX, TITLE_CHARACTERS_MAX
+from protos.limits import ENVIRONMENTS_MAX, MODULES_CHARACTERS_MAX, TITLE_CHARACTERS_MAX
 from storage.state.connection import PARAMETER, CompiledSelect, CompiledStatement
 from storage.state.models.autograding import Runner, RunnerEnvironment
 from storage.state.sets import insert_rows, tuples, values
@@ -18,9 +19,9 @@ from storage.state.sets import insert_rows, tuples, values
 _DIGEST_BYTES = 32
 _name = CompiledStatement(Runner.select(Runner.name).where(Runner.token_sha256 == PARAMETER))
 _environments = CompiledSelect(
-    RunnerEnvironment.select(RunnerEnvironment.name, RunnerEnvironment.description).where(
-        RunnerEnvironment.runner == PARAMETER
-    )
+    RunnerEnvironment.select(
+        RunnerEnvironment.name, RunnerEnvironment.description, RunnerEnvironment.modules
+    ).where(RunnerEnvironment.runner == PARAMETER)
 )
 
 
@@ -31,9 +32,9 @@ def runner_name(token_sha256: bytes) -> str:
     return str(row[0])
 
 
-def environments_of(runner: str) -> dict[str, str]:
-    """Their descriptions, by name."""
-    return dict(_environments.tuples(runner).fetchall())
+def environments_of(runner: str) -> dict[str, tuple[str, str]]:
+    """Their descriptions and modules, by name."""
+    return {name: (description, modules) for name, description, modules in _environments.tuples(runner)}
 
 
 def environment_exists(name: str) -> bool:
@@ -74,6 +75,7 @@ def check_environments(data: RecordEnvironments) -> None:
     for each in data.environments:
         check_short_name("name", each.name, fields)
         fields.line("description", each.description, TITLE_CHARACTERS_MAX, optional=True)
+        fields.line("modules", each.modules, MODULES_CHARACTERS_MAX, optional=True)
     fields.done()
 
 
@@ -83,13 +85,14 @@ def check_environments(data: RecordEnvironments) -> None:
     action="record the environments of a runner",
     label="a runner names its environments",
     once=False,
+    new_fields={"Environment.modules": MODULES_VERSION},
 )
 def record_environments(data: RecordEnvironments, context: ApplyContext) -> lms.PostResponse:
     runner = runner_name(data.token_sha256)
     check_environments(data)
     RunnerEnvironment.delete().where(RunnerEnvironment.runner == runner).execute()
-    named = {each.name: each.description for each in data.environments}
-    insert_rows(RunnerEnvironment._meta.sorted_fields, [(runner, *each) for each in sorted(named.items())])
+    named = {each.name: (runner, each.name, each.description, each.modules) for each in data.environments}
+    insert_rows(RunnerEnvironment._meta.sorted_fields, sorted(named.values()))
     return context.accepted()
 
 
@@ -97,11 +100,16 @@ def record_environments(data: RecordEnvironments, context: ApplyContext) -> lms.
     lms.KIND_TEST_ENVIRONMENT, noun="environment", see_all=STAFF, action="see the environments for tests"
 )
 def find_environments(search: Search) -> list[lms.Item]:
-    name = RunnerEnvironment.name
-    rows = RunnerEnvironment.select(name, fn.MAX(RunnerEnvironment.description), fn.COUNT(name)).group_by(
-        name
+    name, description, modules = (
+        RunnerEnvironment.name,
+        RunnerEnvironment.description,
+        RunnerEnvironment.modules,
     )
+    rows = RunnerEnvironment.select(name, fn.MAX(description), fn.COUNT(name), fn.MAX(modules)).group_by(name)
     return [
-        lms.Item(id=id_, test_environment=lms.TestEnvironment(description=description, runners=count))
-        for id_, description, count in tuples(search.page(rows, name))
+        lms.Item(
+            id=id_,
+            test_environment=lms.TestEnvironment(description=text, runners=count, modules=names.split()),
+        )
+        for id_, text, count, names in tuples(search.page(rows, name))
     ]

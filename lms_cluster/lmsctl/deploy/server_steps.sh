@@ -30,12 +30,13 @@ step_restart() {
   done
 } >&2
 
-# Each call makes a new token, because a restore ends the earlier one.
+# Each call makes a new token, because a restore ends the earlier one. The arguments are Python packages.
 step_add_runner() {
   local own=$SETTINGS/$RUNNER
   use_proxy
   install_package bubblewrap
   id "$RUNNER" &>/dev/null || useradd --system --user-group --home-dir / --shell /usr/sbin/nologin "$RUNNER"
+  (($# == 0)) || "$BIN/homeroom-runner" --add "$@"
   echo "Trying the sandbox"
   (cd / && runuser -u "$RUNNER" -- "$BIN/homeroom-runner" --check 2>&1) | { grep -v 'without --cgroup' || true; }
   "$BIN/lmsctl" --config "$CONFIG" runners add "$RUNNER_NAME" --out token >/dev/null

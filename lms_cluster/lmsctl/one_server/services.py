@@ -59,6 +59,9 @@ def add_commands(areas: argparse._SubParsersAction[argparse.ArgumentParser]) -> 
         verb = verbs.add_parser(name, help=purpose)
         verb.add_argument("--remove", action="store_true", help="turn it off again")
         verb.set_defaults(run=run)
+    verbs.choices["runner"].add_argument(
+        "packages", nargs="*", metavar="PACKAGE", help="Python packages to add"
+    )
 
 
 def _config() -> ClusterConfig:
@@ -166,7 +169,7 @@ def _runner(arguments: argparse.Namespace) -> None:
         print("This server no longer runs students' programs.")
         return
     print(_SHARING, flush=True)
-    server.run("add_runner")
+    server.run("add_runner", *arguments.packages)
     print("The runner works, and starts again after a reboot.")
 
 

@@ -77,13 +77,16 @@ def repaired(name: str, source: bytes, submitted: bytes) -> Repair:
     return repair
 
 
-def with_python_kernel(submitted: bytes) -> bytes:
-    """Otter starts the kernel that the notebook names, such as conda-base-py. A run has one Python."""
-    with suppress(ValueError, KeyError, TypeError, RecursionError):
+def for_otter(submitted: bytes) -> bytes:
+    """Otter starts the kernel that the notebook names, such as conda-base-py, but a run has one Python. It
+    also refuses tests in a notebook without OK_FORMAT, which its old versions did not write."""
+    with suppress(ValueError, KeyError, TypeError, AttributeError, RecursionError):
         notebook = json.loads(submitted)
-        if (kernel := notebook["metadata"]["kernelspec"])["language"] == "python":
+        metadata = notebook["metadata"]
+        if (kernel := metadata.get("kernelspec", {})).get("language") == "python":
             kernel["name"] = "python3"
-            return json.dumps(notebook).encode()
+        metadata.get("otter", {}).setdefault("OK_FORMAT", True)
+        return json.dumps(notebook).encode()
     return submitted
 
 

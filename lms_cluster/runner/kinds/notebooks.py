@@ -2,15 +2,17 @@
 
 import json
 import shlex
+from collections.abc import Sequence
 from dataclasses import replace
 from typing import Final
 
 from documents.exercises import notebooks
+from documents.exercises.imports import imports_of
 from documents.exercises.placing import Work
 from documents.exercises.roles import own_files
 from documents.exercises.trees import Files, below, folder_of, name_of, stem_of, unpacked
 from lms_cluster.runner import gradescope
-from lms_cluster.runner.kinds.notebook_repair import Repair, repaired, with_python_kernel
+from lms_cluster.runner.kinds.notebook_repair import Repair, for_otter, repaired
 from lms_cluster.runner.kinds.workspace import Workspace
 from lms_cluster.runner.reports import BrokenTests
 from protos import lms_pb2 as lms
@@ -41,9 +43,11 @@ print(json.dumps({"tests": tests}))
 END
 """
 _OTTER: Final = """
-(cd /tmp/source && mkdir -p tests files && python3 -m zipfile -c ../autograder.zip *)
+mkdir -p /tmp/source/tests /tmp/source/files; cp -rf . /tmp/source/files; rm /tmp/source/files/{notebook}
+(cd /tmp/source && python3 -m zipfile -c ../autograder.zip *)
 otter run --no-logo --autograder /tmp/autograder.zip --output-dir /autograder/results ./{notebook}
 """
+_PACKAGES: Final = {"nbgrader": "nbgrader", "otter": "otter-grader"}
 _NOT_INSTALLED: Final = 127
 _DAMAGE_SHOWN: Final = 5
 _SCALED: Final = ("points_possible", "pdf", "token")
@@ -93,7 +97,9 @@ def _require_harmless(name: str, repair: Repair, report: lms.TestReport) -> None
 
 def run_otter(space: Workspace) -> lms.TestReport:
     """Raises ArchiveError, BrokenTests, Stopped."""
-    if len(submitted := own_files(space.work, ".ipynb") or own_files(space.work, ".py")) != 1:
+    wanted = space.settings.exercise.student_files
+    work = {**space.work, **_testing_notebook(space.provided, wanted)}
+    if len(submitted := own_files(work, ".ipynb") or own_files(work, ".py")) != 1:
         raise BrokenTests("Otter grades one notebook, and the work has several.")
     try:
         source = dict(_otter_source(space.provided, submitted[0]))
@@ -103,10 +109,15 @@ def run_otter(space: Workspace) -> lms.TestReport:
         raise BrokenTests("otter_config.json or the notebook of the tests is not valid.") from None
     if not below("tests/", source):
         raise BrokenTests("Otter's tests are missing. Run otter assign, and send its folder or its zip.")
+    # Neither the instructor's version of a module nor its solution may fill a gap.
+    source = {
+        path: each
+        for path, each in source.items()
+        if path.startswith("tests/") or name_of(path) not in wanted
+    }
     source["otter_config.json"] = json.dumps(kept).encode()
-    source |= {f"files/{path}": content for path, content in space.work.items() if path not in submitted}
     files = {f"/tmp/source/{path}": content for path, content in source.items()}  # noqa: S108
-    files[submitted[0]] = with_python_kernel(space.work[submitted[0]])
+    files[submitted[0]] = for_otter(work[submitted[0]])
     report = _results(space, "otter", _OTTER.format(notebook=shlex.quote(submitted[0])), files)
     if not any(test.max_score for test in report.tests):
         raise BrokenTests(
@@ -116,6 +127,17 @@ def run_otter(space: Workspace) -> lms.TestReport:
         test.message = ""  # the output begins with the reason
     report.is_whole = True
     return report
+
+
+def _testing_notebook(tree: Files, wanted: Sequence[str]) -> Files:
+    """Returns the instructor's notebook, if students hand in only modules that it imports."""
+    if any(path.endswith(".ipynb") for path in wanted):
+        return {}
+    stems = set(map(stem_of, wanted))
+    paths = [
+        path for path in notebooks.otter_notebooks(tree) if stems.intersection(imports_of(path, tree[path]))
+    ]
+    return {name_of(path): tree[path] for path in paths[:1]}
 
 
 def _otter_source(tree: Files, notebook: str) -> Files:
@@ -146,7 +168,7 @@ def _results(space: Workspace, tool: str, script: str, files: Files) -> lms.Test
     if outcome.exit_status == _NOT_INSTALLED:
         raise BrokenTests(
             f"The environment lacks {tool}. Choose another with environment=. "
-            "If none has it, give the runner one with --environment, or ask your IT support.",
+            f"If none has it, run ./cluster.sh runner {_PACKAGES[tool]} ipykernel, or ask your IT support.",
             FailureReason.MISSING_LIBRARY,
         )
     if outcome.exit_status:

@@ -114,5 +114,5 @@ SCHEMA: Final = Schema(
     first_version=FIRST_SCHEMA_VERSION,
     create=create_version_6,
     migrations=(migrate_to_7, *(partial(_migrate, version) for version in range(8, _NEWEST + 1))),
-    digest="bcdb21d446e106b9097ad0c683d75b2b9f5aa3298b49c8ed3e15120168dffd63",
+    digest="b6993cd423cd97e4f0aaa84bd793dc3406cb1d5d6c154857711b4f11ea388dfe",
 )

@@ -168,6 +168,8 @@ class RunnerEnvironment(BaseModel):
     runner = impersonal(TextField())
     name = impersonal(TextField())
     description = impersonal(TextField())
+    modules = since(15, impersonal(TextField(default="")))
+    """The Python modules besides the standard library, separated by spaces."""
 
     class Meta:
         since = 10

@@ -4,7 +4,8 @@ import json
 
 import pytest
 
-from documents.exercises.trees import with_unix_code
+from documents.exercises.proposal import propose
+from documents.exercises.trees import unpacked, with_unix_code
 from lms_cluster.runner.inputs import unpack_tests
 from protos import lms_pb2 as lms
 from protos.limits import SCORE_UNIT
@@ -23,6 +24,7 @@ from tests.lms_cluster.runner.exercises import (
 
 pytestmark = pytest.mark.slow
 
+OTTER, STUB = "import otter; grader = otter.Notebook()", "def f(n):\n    ..."
 PRINTS_ALL_FILES = "import subprocess; print(subprocess.getoutput('grep -rh SECRE[T] /autograder'))"
 
 
@@ -216,6 +218,31 @@ def test_a_notebook_is_graded_by_its_tool_with_the_instructors_tests(tool: str) 
     if tool == "otter":
         work = {"hw.ipynb": graded("from own import f", "", ""), "own.py": RIGHT}
         assert score(report(tree, work, folder=NOTEBOOKS, hand_in="hw.ipynb, own.py")) == (3, 3)
+        tree |= {"hw.ipynb": notebook((OTTER, {}), ("from own import *", {})), "own.py": STUB}
+        old = json.loads(tree["hw.ipynb"])
+        old["metadata"]["otter"] = {"tests": {"q2": test}}  # Otter 3 wrote no OK_FORMAT
+        tree["hw.ipynb"] = json.dumps(old)
+        assert score(report(tree, {"own.py": RIGHT}, folder=NOTEBOOKS)) == (3, 3)
+        assert score(
+            report(tree, {"own.py": WRONG, "hw.ipynb": graded(RIGHT, "", "")}, folder=NOTEBOOKS)
+        ) == (1, 3)
+
+
+@pytest.mark.parametrize(
+    ("cell", "module", "expected"),
+    [
+        ("", STUB, ["own.py"]),
+        ("answer = ...", STUB, ["hw.ipynb", "own.py"]),
+        ("# x = ...", STUB, ["own.py"]),
+        ("", f"# It tests your code.\n{RIGHT}", ["hw.ipynb"]),
+    ],
+)
+def test_students_write_the_unfinished_module_of_a_notebook(cell: str, module: str, expected: list) -> None:
+    cells = [(each, {}) for each in (OTTER, "%autoreload 2\nfrom own import *", cell)]
+    tree = {"lab/hw.ipynb": notebook(*cells), "lab/own.py": module, "lab/solution/own.py": RIGHT}
+    exercise = propose(unpacked(zipped(tree)), lms.AutograderSettings())
+    assert (list(exercise.student_files), exercise.has_starter) == (expected, True)
+    assert list(exercise.solution_files) == ["solution/own.py"] * ("own.py" in expected)
 
 
 @pytest.mark.parametrize("comment", [b"", b"\x81", b"\x01"])

@@ -1,5 +1,6 @@
 """What students and staff read about test runs."""
 
+from collections import defaultdict
 from collections.abc import AsyncIterator
 from dataclasses import dataclass, replace
 from datetime import timedelta
@@ -19,6 +20,7 @@ from bot.client import (
     RubricLine,
 )
 from bot.commands.assignments.extensions import preview_extension
+from bot.commands.autograder.autograder import _settings_question
 from bot.commands.grading.release import preview_release
 from bot.commands.grading.rubric_input import parse_marks
 from bot.content.autograder.exercises import hand_in_lines, setup_lines, unfit_environment
@@ -28,6 +30,7 @@ from bot.core.richtext import Style
 from bot.notifications.event_messages import AWAITED_SECONDS, is_awaited, notification
 from lms_cluster.api import autograder_archives
 from protos import lms_pb2 as lms
+from protos import runner_pb2
 from tests.bot.commands.autograder.lab import add_tests, case
 from tests.bot.commands.chatting import Chat, labels
 from tests.lms_cluster.course_files import zipped
@@ -122,6 +125,20 @@ async def test_the_card_says_that_low_scores_of_gradescope_are_not_scaled_up(lab
     tests = lab.grace.attach("tests.zip", zipped({"run_autograder": ""}))
     await lab.grace.run("tests", assignment="A1", files=[tests])
     assert "Scores count as points" in (await lab.grace.run("tests", assignment="A1")).text.plain
+
+
+async def test_the_card_names_the_imports_that_the_environment_lacks(lab: Lab) -> None:
+    await lab.ada.run("submit", assignment="A1", text="pass")
+    named = [runner_pb2.Environment(name="default", modules="numpy pytest")]
+    await lab.runner.call("ClaimRun", runner_pb2.ClaimRunRequest(environments=named, knows_exercises=True))
+    tree = {
+        "lab/test_hw.py": "import os, pytest, helper, scipy.stats\nfrom hw import f\ndef test_f(): f()",
+        "lab/hw.py": "import numpy, pandas\ntry: import fast\nexcept ImportError: pass\ndef f():\n    ...",
+        "lab/helper.py": "",
+    }
+    files = [lab.grace.attach("tests.zip", zipped(tree))]
+    card = await _settings_question(lab.grace, defaultdict(lambda: None, assignment="A1", files=files))
+    assert "your files import pandas, scipy, which the environment does not have" in card.text.plain
 
 
 async def test_a_report_in_which_all_pass_promises_no_full_points(lab: Lab) -> None:
