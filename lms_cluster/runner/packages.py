@@ -19,8 +19,8 @@ class NotInstalled(Exception):
 def add_packages(folder: Path, packages: Sequence[str]) -> None:
     """They stay apart from Homeroom's own, whose versions they could change. Raises NotInstalled."""
     is_new = not folder.exists()
-    create = [sys.executable, "-m", "venv", folder]
-    install = [folder / "bin/pip", "install", "--disable-pip-version-check", "--", *_ALWAYS, *packages]
+    create = [sys.executable, "-m", "venv", str(folder)]
+    install = [f"{folder}/bin/pip", "install", "--disable-pip-version-check", "--", *_ALWAYS, *packages]
     is_done = False
     try:
         # With this umask, the sandbox's user can read the files.

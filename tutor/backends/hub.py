@@ -13,7 +13,7 @@ from typing import Any
 
 lazy import huggingface_hub
 lazy from huggingface_hub import constants
-lazy from huggingface_hub.utils import httpx
+lazy from huggingface_hub.utils import httpx  # type: ignore[attr-defined]
 
 from protos.shared.tls_certificate import client_context
 from tutor.errors import SetupError
