@@ -217,6 +217,8 @@ def _changed(work: Work, space: Workspace) -> list[str]:
     """Returns the instructor's text files that the run has read, and of which the work has another version.
     A file that was sent without its folder can also belong at the top."""
     read, others = space.used & space.provided.keys(), with_unix_code(work.others)
+    if space.settings.exercise.kind == lms.TEST_KIND_OTTER:  # the instructor's notebook is the test
+        read = {path for path in read if not path.endswith(".ipynb")}
     are_loose = not any("/" in origin for origin in work.origins.values())
     at_top = {name_of(path): each for path, each in others.items() if are_loose and path not in space.files}
     return sorted(
