@@ -103,7 +103,10 @@ def explanation_lines(thread: Thread) -> list[Text]:
         case ExplanationState.NOT_COVERED:
             why = _("The language model found no explanation in the materials.")
         case ExplanationState.FAILED:
-            why = _("The language model was not available. Try again later, or ask an instructor.")
+            why = _(
+                "The language model gave no explanation. Its server may be unavailable, or may have filtered"
+                " the text. You can try again, or ask an instructor."
+            )
     return [plain(why), plain(_("This does not count towards your daily limit."))]
 
 

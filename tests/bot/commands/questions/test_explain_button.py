@@ -52,6 +52,18 @@ async def test_a_busy_or_slow_server_costs_only_the_explanation(
             assert (OWN_WORDS in shown) == (reader == "ada")
 
 
+async def test_a_filtered_text_is_not_shown_and_the_filter_is_named(tmp_path: Path) -> None:
+    async with with_model(tmp_path) as course, bot_of(course.classroom, tmp_path / "bot.db") as everybody:
+        await course.prepare()
+        await everybody.sign_in("ada")
+        await everybody.say("ada", "/ask tutor what is sourdough")
+        await everybody.press("ada", "Explain")
+        course.model.finish_reason = "content_filter"
+        await everybody.press("ada", "Send and explain")
+        await everybody.hears("ada", "may have filtered the text")
+        assert not any(OWN_WORDS in each.text.plain for each in everybody.told("ada"))
+
+
 async def test_by_default_each_answer_is_explained_once_the_student_has_agreed(tmp_path: Path) -> None:
     async with with_model(tmp_path) as course, bot_of(course.classroom, tmp_path / "bot.db") as everybody:
         await course.prepare()
