@@ -46,6 +46,9 @@ class Result:
     def is_about_rules(self) -> bool:
         return any(each.found.is_about_rules for each in self.ranking[:1])
 
+    def doubted(self) -> Result:
+        return replace(self, selection=replace(self.selection, is_sure=False), evidence=None)
+
 
 @dataclass(frozen=True, slots=True)
 class Asking:
@@ -80,14 +83,15 @@ class Asking:
         if not (is_whole or first.is_about_rules):
             if later.selection.spans or not first.selection.is_sure:
                 return [later]
-            return [Result(first.query, first.ranking, replace(first.selection, is_sure=False), message)]
+            return [replace(first.doubted(), turn=message)]
         as_turn = message.probability * later.selection.confidence
         if message.conversation.focus and as_turn >= (1 - message.probability) * first.selection.confidence:
             return [later]
-        # If the conversation has another answer or none, a line of GPT-2 could be about the wrong subject.
-        spans = later.selection.spans
-        is_clear = spans[0] in first.selection.spans if spans else message.probability < 1 / 2
-        return alone if is_clear else [replace(each, evidence=None) for each in alone]
+        # If the conversation may lead elsewhere, the answer alone could be about the wrong subject.
+        sections = [each.ranking[0].paragraph.section for each in (first, later) if each.ranking]
+        is_same = len(sections) == 2 and sections[0] == sections[1] and bool(later.selection.spans)
+        is_clear = is_same or max(message.probability, later.selection.confidence) < 1 / 2
+        return alone if is_clear else [each.doubted() for each in alone]
 
     def reply(self, question: Question, results: Sequence[Result]) -> Answer:
         """Renders the results, with slots instead of short answers."""

@@ -10,10 +10,12 @@ from tutor.drafting import Evidence, Finder
 from tutor.excerpts import excerpt
 from tutor.follow_ups import FollowUp
 from tutor.inline_code import fits_code
-from tutor.question_type import asks_meaning, is_yes_no
+from tutor.keywords import terms
+from tutor.question_type import asks_meaning, is_yes_no, proper_names
 from tutor.ranking import Highlight, Ranked, Ranking
 from tutor.selection import NOTHING, Selection, Span, joined
 from tutor.short_answer import FOUND_MIN
+from tutor.text import sentences
 from tutor.types import Passage
 from tutor.wording import Query
 
@@ -59,7 +61,7 @@ def closest(
     query: Query, passages: Sequence[Passage], ranking: Ranking, conversation: Conversation | None = None
 ) -> Selection:
     """The related paragraphs, without the claim that they answer."""
-    related = [(each, highlight.shortened()) for each, highlight in related_in(query, ranking)]
+    related = [(each, highlight.in_doubt()) for each, highlight in related_in(query, ranking)]
     return quoting(passages, ranking, related, conversation)
 
 
@@ -99,7 +101,7 @@ def is_sure(
     """The models cannot read a program, so only an instructor's answer is sure for one."""
     if best.odds < PARAGRAPH_ODDS_MIN or (has_code(query.text) and not passages[highlight.passage].endorsed):
         return False
-    if _defines_something_else(query, best, highlight):
+    if _defines_something_else(query, best, highlight) or _names_something_else(query, passages, best):
         return False
     needed = RULE_ODDS_MIN if best.is_delicate else SURE_ODDS_MIN
     if finder is None:
@@ -119,6 +121,18 @@ def _defines_something_else(query: Query, best: Ranked, highlight: Highlight) ->
         and not is_first
         and best.found.coverage_of(highlight.unit.in_context) < 1 / 2
     )
+
+
+def _names_something_else(query: Query, passages: Sequence[Passage], best: Ranked) -> bool:
+    """The models judge only the question, but the rest of the message can name its subject. After "I am
+    reading about Bitcoin", a paragraph from notes on Raft is no sure answer. A rule holds for any name."""
+    paragraph = best.paragraph
+    titles = terms(f"{passages[paragraph.passage].material_title} {paragraph.section.heading}")
+    subject = {name for _, unit in paragraph.units for name in proper_names(unit.text) if name in titles}
+    if best.is_delicate or not subject or subject.intersection(terms(query.text)):
+        return False
+    names = {name for each in sentences(query.text) for name in proper_names(each.text)}
+    return not names.issubset(terms(f"{query.core} {paragraph.with_heading}"))
 
 
 def _odds(ranked: Ranked, highlight: Highlight) -> float:

@@ -169,7 +169,7 @@ class FollowUp:
     def may_continue(self) -> bool:
         """A question without a link or pronoun seldom continues if the passages lack most of its words."""
         is_whole = is_full_question(" ".join(self.text.split()[:2])) and not refers_back(self.text)
-        if is_whole and self.signs["words_anywhere"] < 1 / 2:
+        if is_whole and own_terms(self.text) and self.signs["words_anywhere"] < 1 / 2:
             return self.probability >= UNKNOWN_WORDS_MIN
         return self.probability >= (POSSIBLE_RULE_MIN if self.is_about_rules else POSSIBLE_MIN)
 
@@ -257,9 +257,11 @@ class FollowUp:
     def is_on_subject(self, paragraph: Paragraph) -> bool:
         """Whether the paragraph stands near the last quote, or names the conversation's subject. A message
         such as "and Raft?" brings its own."""
-        conversation = self.conversation
-        is_near = any(conversation.closeness(*each) > SAME_MATERIAL for each in paragraph.units)
-        return is_near or bool(self._name) or conversation.subject_share(paragraph.with_heading) >= 1 / 2
+        is_near = self.closeness(paragraph) > SAME_MATERIAL
+        return is_near or bool(self._name) or self.conversation.subject_share(paragraph.with_heading) >= 1 / 2
+
+    def closeness(self, paragraph: Paragraph) -> float:
+        return max(self.conversation.closeness(*each) for each in paragraph.units)
 
     @cached_property
     def _words_nearby(self) -> float:

@@ -33,6 +33,8 @@ COVERAGE_WEIGHT, SIMILARITY_WEIGHT = 3.0, 4.0
 """The reranker rejects a paragraph that is on the subject but does not answer. These two make up for that."""
 GUESSED_SIMILARITY, GUESSED_PER_COVERAGE = 0.15, 0.4
 """Without the index, the similarity is guessed from the coverage."""
+CLOSENESS_SUPPORT = 1.5
+"""A follow-up seldom has the words of its answer, which is related by its place at the last quote."""
 LENIENCE = 3.0
 """Added to the support of a rule, which students seldom ask for in the words of the syllabus, and in other
 languages, whose reranker gives lower log odds."""
@@ -42,6 +44,8 @@ REJECTED_ODDS = -3.0
 RELATED_MAX = 3
 SENTENCES_READ = 4
 """The reranker reads so many sentences of a related paragraph: those with most of the question's terms."""
+TIE_GAP_MAX, TIES_MAX = 1.5, 2
+"""The reranker cannot tell a sentence from the best one if their log odds are this close."""
 UNSURE_CODE_CHARS_MAX = 600
 WORDS_SCALE, WORDS_NEEDED = 8.0, 0.65
 """Without a reranker, the log odds are WORDS_SCALE * (coverage - WORDS_NEEDED)."""
@@ -56,18 +60,20 @@ class Highlight:
     unit: Unit
     relevance: Relevance
     siblings: tuple[Placed, ...] = ()
-    """All items of its list, if only the list's introduction fits the question."""
+    """All that is highlighted, if it is more than this unit: the items of its list, or its ties."""
+    ties: tuple[Placed, ...] = ()
+    """Other sentences of the paragraph that fit about as well."""
 
     @property
     def spans(self) -> list[Span]:
         placed = self.siblings or [(self.passage, self.unit)]
         return [span for number, unit in placed for span in spans_of(number, [unit])]
 
-    def shortened(self) -> Highlight:
-        """Cuts a long block of code, which a reply that is not sure has no room for."""
+    def in_doubt(self) -> Highlight:
+        """For a reply that is not sure: it highlights the ties too, and has no room for long code."""
         unit = self.unit
         if unit.kind is not Kind.CODE or len(unit.text) <= UNSURE_CODE_CHARS_MAX:
-            return self
+            return replace(self, siblings=self.siblings or ((self.passage, unit), *self.ties))
         text = unit.text[:UNSURE_CODE_CHARS_MAX].rpartition("\n")[0].rstrip() or unit.text
         return replace(self, unit=replace(unit, end=unit.start + len(text), text=text))
 
@@ -143,7 +149,8 @@ class Ranker:
         coverage, is_delicate = found.coverage, found.is_about_rules or not self._is_english
         similarity = found.similarity or GUESSED_SIMILARITY + GUESSED_PER_COVERAGE * coverage
         support = odds + COVERAGE_WEIGHT * coverage + SIMILARITY_WEIGHT * similarity
-        return Ranked(found, odds, support + LENIENCE * is_delicate, is_delicate)
+        support += CLOSENESS_SUPPORT * found.closeness + LENIENCE * is_delicate
+        return Ranked(found, odds, support, is_delicate)
 
     def _highlight(self, query: Query, found: Found, turn: FollowUp | None, stop: Stop) -> Highlight | None:
         """None if the student has had all of the paragraph's sentences as highlights."""
@@ -153,19 +160,18 @@ class Ranker:
             for number, unit in _statements(paragraph)
             if not (turn and turn.repeats(Span(number, unit.start, unit.end)))
         ]
+        if not new:
+            return None
         best = sorted(new, key=lambda each: -found.coverage_of(each[1].in_context))[:SENTENCES_READ]
         texts = [
             (under_heading(paragraph.section.heading, unit.in_context), found.coverage_of(unit.in_context))
             for _, unit in best
         ]
         read = zip(best, self._read(query.core, texts, stop), strict=True)
-        for (number, unit), relevance in sorted(read, key=lambda each: -each[1].either)[:1]:
-            items = tuple(each for each in new if each[1].kind is Kind.ITEM and each[1].lead == unit.lead)
-            if unit.kind is Kind.ITEM and unit.lead and len(items) > 1:
-                is_list = found.coverage_of(unit.lead.alone) == found.coverage_of(unit.in_context) > 0
-                return Highlight(number, unit, relevance, items if is_list else ())
-            return Highlight(number, unit, relevance)
-        return None
+        ((number, unit), relevance), *others = sorted(read, key=lambda each: -each[1].either)
+        close = (placed for placed, each in others if relevance.either - each.either <= TIE_GAP_MAX)
+        ties = tuple(placed for placed in close if placed[1].kind is not Kind.CODE)
+        return Highlight(number, unit, relevance, _list_asked_for(unit, new, found), ties[:TIES_MAX])
 
     def _read(self, query: str, texts: Sequence[tuple[str, float]], stop: Stop) -> list[Relevance]:
         """Each text comes with its coverage. No text is read twice, even after a question has given way."""
@@ -182,6 +188,15 @@ class Ranker:
     def cache_clear(self) -> None:
         with self._lock:
             self._known.clear()
+
+
+def _list_asked_for(unit: Unit, among: Sequence[Placed], found: Found) -> tuple[Placed, ...]:
+    """The items of the unit's list, if only the list's introduction fits the question."""
+    if not (unit.kind is Kind.ITEM and unit.lead):
+        return ()
+    items = tuple(each for each in among if each[1].kind is Kind.ITEM and each[1].lead == unit.lead)
+    is_asked = found.coverage_of(unit.lead.alone) == found.coverage_of(unit.in_context) > 0
+    return items if is_asked and len(items) > 1 else ()
 
 
 def _statements(paragraph: Paragraph) -> list[Placed]:

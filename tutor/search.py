@@ -18,6 +18,8 @@ WORDS_WEIGHT, MEANING_WEIGHT, SECTION_WEIGHT = 3.0, 11.0, 6.0
 """For BM25 relative to the best, the similarity in meaning, and the highest one in the same section."""
 INTRODUCTION_WEIGHT = 2.7
 """For a paragraph that defines or spells out the asked term."""
+CLOSENESS_WEIGHT = 3.0
+"""For a paragraph at the last quote of the conversation."""
 ERROR_COVERAGE = 0.5
 """The least coverage of a text that names the error in the message."""
 
@@ -29,6 +31,8 @@ class Found:
     """Log odds against the other paragraphs, up to a constant."""
     similarity: float | None
     """How close its best window is to the question in meaning, up to 1. None without the index."""
+    closeness: float
+    """How close it stands to the last quote of the conversation, up to 1."""
     is_about_rules: bool
     """The question or the paragraph is about how the course is run, rather than about its subject."""
     coverage_of: Callable[[str], float]
@@ -68,8 +72,10 @@ def search(
     found = []
     for at, each in enumerate(paragraphs):
         is_introduction = bool(term) and any(introduces(unit.in_context, term) for _, unit in each.units)
-        score = fmean(fit[at] for fit in fits) + INTRODUCTION_WEIGHT * is_introduction
-        found.append(Found(each, score, meanings[0][at] or None, rules[each.passage], coverage_of))
+        closeness = turn.closeness(each) if turn else 0.0
+        score = fmean(fit[at] for fit in fits)
+        score += INTRODUCTION_WEIGHT * is_introduction + CLOSENESS_WEIGHT * closeness
+        found.append(Found(each, score, meanings[0][at] or None, closeness, rules[each.passage], coverage_of))
     return sorted(found, key=lambda each: (-each.score, -passages[each.paragraph.passage].score))
 
 

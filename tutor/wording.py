@@ -134,7 +134,7 @@ _OF_TWO = re.compile(
     re.IGNORECASE,
 )
 _OWN_PROBLEM = re.compile(
-    r"`[^`\s]{1,80} [^`\n]{1,200}`|\w\w\((?!s\))[^()\n]{1,80}\)|\w(?:Error|Exception)\b"
+    r"`[^`\s]{1,80} [^`\n]{1,200}`|\w\w\((?!s\))[^()\n]{1,80}\)|\w(?:Error|Exception|Warning)\b"
 )
 _ERROR_LINE = re.compile(r"\w+(?:Error|Exception): .*")
 _ERRORS_ABOUT_NAMES = ("ModuleNotFoundError", "ImportError", "NameError", "AttributeError")

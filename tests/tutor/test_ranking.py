@@ -12,6 +12,7 @@ from tests.tutor.samples import ANSWER, LIKELY, Scripted
 from tutor.answer import NOT_COVERED
 from tutor.backends.base import Relevance, Reranker
 from tutor.cancellation import Stop
+from tutor.follow_ups import FollowUp
 from tutor.index import Index
 from tutor.pipeline import Pipeline
 from tutor.ranking import CLEAR_ODDS, ROUNDS, SENTENCES_READ
@@ -251,6 +252,58 @@ def test_a_follow_up_without_a_pronoun_gets_no_line_about_another_subject(messag
     passages = notes(first, f"The kind of device needed in a turnstile is {ANSWER}.")
     made = with_finder(scored(counter=9.0)).answer(Question(message, passages, turns=(turn,)), Stop())
     assert not made.short_answer
+
+
+@pytest.mark.parametrize(("other", "mode"), [(3.0, Mode.ABSTAINED), (-9.0, Mode.QUOTED)])
+def test_a_new_subject_is_not_sure_if_the_conversation_has_another_answer(
+    other: float, mode: Mode, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(FollowUp, "probability", 0.3)
+    first, alone = "A Lamport clock was described in 1978.", "The device needed in a turnstile is a counter."
+    turn = Turn("when was the Lamport clock described", (Place("M1", 0, len(first)),), is_sure=True)
+    reranker = scored(counter=9.0, register=other)
+    made = answer(reranker, "which device is needed", f"{first} Its device is a register.", alone, turn=turn)
+    assert (made.mode, quoted(made)) == (mode, [alone])
+
+
+@pytest.mark.parametrize(
+    ("background", "mode"),
+    [
+        ("I am baking with Einkorn.", Mode.ABSTAINED),
+        ("This is for my TK3 oven.", Mode.ABSTAINED),
+        ("I am baking with Kamut.", Mode.QUOTED),
+        ("My friend Sam bakes with Kamut.", Mode.QUOTED),
+        ("I tried it. Nothing happened.", Mode.QUOTED),
+    ],
+)
+def test_notes_on_one_name_are_no_sure_answer_for_another(background: str, mode: Mode) -> None:
+    (passage,) = notes("A dough of Kamut is ready after an hour.")
+    question = Question(f"{background} When is a dough ready?", (replace(passage, material_title="Kamut"),))
+    made = Pipeline(scored(hour=5.0)).answer(question, Stop())
+    assert (made.mode, quoted(made)) == (mode, [passage.text])
+
+
+@pytest.mark.parametrize("message", ["how long is it stable", "what kinds are there", "whats the catch"])
+def test_a_follow_up_in_other_words_is_answered_beside_the_last_quote(message: str) -> None:
+    near, far = "A week is the most.", "Cold rooms make dough rise slowly, and a cellar is such a room."
+    turn = Turn("when does dough rise slowly", (Place("M1", 0, len(FACT)),), is_sure=True)
+    made = answer(scored(week=-1.0, cellar=-1.0), message, f"{FACT} {near}", far, turn=turn)
+    assert (made.continues, marks(made)[0]) == (True, near)
+
+
+@pytest.mark.parametrize("name", ["OvenError", "StaleYeastException", "ColdRoomWarning"])
+def test_an_error_or_warning_of_the_student_gets_no_text_from_the_conversation(name: str) -> None:
+    turn = Turn("when does dough rise slowly", (Place("M1", 0, len(FACT)),), is_sure=True)
+    made = answer(scored(week=-1.0), f"{name}, what does that mean", f"{FACT} A week is the most.", turn=turn)
+    assert (made.continues, made.quotes) == (False, ())
+
+
+@pytest.mark.parametrize(("best", "other", "count"), [(0.0, -1.0, 2), (0.0, -3.0, 1), (5.0, 4.5, 1)])
+def test_a_reply_that_is_not_sure_highlights_each_sentence_that_fits_about_as_well(
+    best: float, other: float, count: int
+) -> None:
+    made = answer(scored(red=best, blue=other), "Which box?", f"{RED} Dust is everywhere. {BLUE}")
+    assert marks(made) == [RED, BLUE][:count]
 
 
 @pytest.mark.parametrize(("message", "quotes"), [("Which exam box?", [RED, BLUE]), ("Which box?", [RED])])

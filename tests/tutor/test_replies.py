@@ -132,12 +132,15 @@ def test_of_a_long_endorsed_answer_only_the_answering_sentence_and_its_neighbour
     assert len(made.text.split()) <= WORDS_MAX
 
 
-def test_a_reply_that_is_not_sure_marks_one_sentence_of_a_passage_with_title_and_heading() -> None:
-    made, sentence = answer(VAGUE), "A leader is the server that handles all client requests."
+def test_a_reply_that_is_not_sure_marks_the_best_of_a_passage_with_title_and_heading() -> None:
+    made = answer(VAGUE)
+    best = (
+        "A leader is the server that handles all client requests. It sends heartbeats to the other servers."
+    )
     assert made.mode is Mode.ABSTAINED
-    assert made.text.startswith(f"{MAY_HELP}\n\nRaft, “Leader election”\n{sentence}")
+    assert made.text.startswith(f"{MAY_HELP}\n\nRaft, “Leader election”\n{best}")
     assert [each for each in made.quotes if each.passage == 0] == [
-        Quote(0, ELECTION.text, 0, len(ELECTION.text), ((0, len(sentence)),))
+        Quote(0, ELECTION.text, 0, len(ELECTION.text), ((0, len(best)),))
     ]
 
 
