@@ -10,7 +10,7 @@ import pytest
 from tests.fixed_set import beyond_the_sample
 from tests.scheduling import WITH_PYTORCH
 
-SLOW_PATHS = ("tests/system/", "tests/bot/web/browser/", *WITH_PYTORCH)
+SLOW_PATHS = ("tests/system/", "tests/lti/", "tests/bot/web/browser/", *WITH_PYTORCH)
 """Their tests need no mark to be slow."""
 TIMES_THE_MEAN_MAX = 40
 """For the duration of a quick test. A limit in seconds would depend on the machine."""

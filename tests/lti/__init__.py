@@ -1,0 +1,1 @@
+"""Homeroom as an LTI tool, against the endpoints of Open edX."""
