@@ -60,7 +60,8 @@ CONFIRMATION_CODE_DIGITS: Final = 6
 INTRODUCTION_CHARACTERS_MAX: Final = 200
 JOIN_REQUESTS_MAX: Final = 1_000
 """The requests to join that can wait at once. A class of this size admits nobody without approval."""
-PROVIDER_RESPONSE_CHARACTERS_MAX: Final = 8_000
+LTI_REGISTRATION_DAYS: Final = 7
+PROVIDER_RESPONSE_CHARACTERS_MAX: Final = 30_000
 RECONNECTION_DAYS: Final = 30
 JOIN_CHECKS_MAX: Final = 500
 """The requests to join that one call asks about."""

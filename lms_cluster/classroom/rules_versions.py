@@ -261,3 +261,5 @@ RETURNING_WORK_VERSION: Final = 16
 """An assignment that students have had is announced as open, and not as new, when it is published again."""
 MODULES_VERSION: Final = 16
 """A runner names the Python modules of each environment."""
+LTI_VERSION: Final = 16
+"""The university's LMS can be connected."""

@@ -41,7 +41,9 @@ def profile_in(claims: Claims, config: SignInConfig) -> bytes:
     if lacks_claim(claims, config) or identity_in(claims, config).has_unverified_email:
         return b""
     values = sorted(map(_lower, _values(claims, config)))
-    return sha256(json.dumps([values, name_in(claims), _lower(_line(claims.get("email")))]).encode()).digest()
+    return sha256(
+        json.dumps([values, name_in(claims), _lower(line_in(claims.get("email")))]).encode()
+    ).digest()
 
 
 def authentication_ms(claims: Claims, config: SignInConfig) -> int:
@@ -51,7 +53,7 @@ def authentication_ms(claims: Claims, config: SignInConfig) -> int:
 
 def details_in(claims: Claims, config: SignInConfig) -> ProviderIdentity:
     """What apply needs to tell whose account it is, and whether the authentication is new."""
-    email = _lower(_line(claims.get("email")))[:EMAIL_CHARACTERS_MAX]
+    email = _lower(line_in(claims.get("email")))[:EMAIL_CHARACTERS_MAX]
     vouched = [email] if _has_verified_email(claims, config) else []
     if config.claim != "email" and (value := _roster_value(claims, config)):
         vouched.append(_lower(config.pattern.replace("{}", value)))
@@ -67,13 +69,13 @@ def details_in(claims: Claims, config: SignInConfig) -> ProviderIdentity:
 
 def name_in(claims: Claims) -> str:
     """May be empty. At many providers, people choose it themselves."""
-    parts = (_line(claims.get("given_name")), _line(claims.get("family_name")))
-    return (_line(claims.get("name")) or " ".join(parts))[:DISPLAY_NAME_CHARACTERS_MAX].strip()
+    parts = (line_in(claims.get("given_name")), line_in(claims.get("family_name")))
+    return (line_in(claims.get("name")) or " ".join(parts))[:DISPLAY_NAME_CHARACTERS_MAX].strip()
 
 
 def introduction_in(claims: Claims, config: SignInConfig) -> str:
     """The text of a request to join: "Ada Lovelace (alovelace)"."""
-    value = _roster_value(claims, config) or ", ".join(filter(None, map(_line, _values(claims, config))))
+    value = _roster_value(claims, config) or ", ".join(filter(None, map(line_in, _values(claims, config))))
     name = name_in(claims)
     text = f"{name} ({value})" if name and value else name or value or "?"
     return text[:INTRODUCTION_CHARACTERS_MAX]
@@ -110,6 +112,6 @@ def _lower(text: str) -> str:
     return "".join(each.lower() if each.isascii() else each for each in text)
 
 
-def _line(claim: object) -> str:
+def line_in(claim: object) -> str:
     text = claim if isinstance(claim, str) else ""
     return " ".join("".join(each if each.isprintable() else " " for each in text).split())

@@ -12,6 +12,7 @@ from bot.client.values.gradebook import *
 from bot.client.values.grading import *
 from bot.client.values.grading_queue import *
 from bot.client.values.invitations import *
+from bot.client.values.lti import *
 from bot.client.values.materials import *
 from bot.client.values.notifications import *
 from bot.client.values.papers import *
@@ -121,6 +122,9 @@ __all__ = [
     "LetterScale",
     "LinkCode",
     "LivePoll",
+    "LtiConnection",
+    "LtiCourse",
+    "LtiPlatform",
     "Mark",
     "MarkPlace",
     "MaterialsWithHiddenParts",
@@ -155,6 +159,10 @@ __all__ = [
     "NewGradeWeights",
     "NewInvitation",
     "NewLinkCodes",
+    "NewLtiCourse",
+    "NewLtiDisconnection",
+    "NewLtiPlatform",
+    "NewLtiRegistration",
     "NewMailSetting",
     "NewMaterial",
     "NewMaterialVersion",

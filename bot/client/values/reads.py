@@ -42,6 +42,7 @@ if TYPE_CHECKING:
     from bot.client.values.grading_queue import Regions
     from bot.client.values.invitations import Invitation
     from bot.client.values.invitations import JoinRequest
+    from bot.client.values.lti import LtiConnection
     from bot.client.values.materials import FileDecision
     from bot.client.values.materials import Origin
     from bot.client.values.papers import Paper
@@ -132,6 +133,7 @@ type Readable = (
     | LateDays
     | Lecture
     | LivePoll
+    | LtiConnection
     | Material
     | Origin
     | Paper

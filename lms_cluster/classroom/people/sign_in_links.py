@@ -18,6 +18,7 @@ from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import LinkCodeDigest
 from storage.state.events import Audience
+from storage.state.models.lti import LtiAccount
 from storage.state.models.mail import Mailbox, OwedMail
 from storage.state.models.people import LinkCode, ProviderAccount, Session, User
 from storage.state.sets import among, delete_rows, insert_rows, tuples, values
@@ -63,6 +64,7 @@ def cannot_sign_in() -> Expression:
         (ProviderAccount.outdated_ms != 0) & (ProviderAccount.profile_sha256 != b"")
     )
     condition &= User.username.not_in(ProviderAccount.select(ProviderAccount.user).where(may_work))
+    condition &= User.username.not_in(LtiAccount.select(LtiAccount.user).where(~LtiAccount.is_revoked))
     condition &= ~User.disabled & (User.left_term == 0) & (User.role != lms.ROLE_GROUP)
     return condition
 
@@ -88,6 +90,7 @@ def revoke_access(usernames: Collection[str], version: int) -> None:
     if version >= ENDED_LINKS_VERSION:
         LinkCode.delete().where(among(LinkCode.author, usernames), LinkCode.mail == 0).execute()
     ProviderAccount.delete().where(among(ProviderAccount.user, usernames)).execute()
+    LtiAccount.update(is_revoked=True).where(among(LtiAccount.user, usernames)).execute()
     User.update(password_hash="").where(among(User.username, usernames)).execute()
     Session.delete().where(among(Session.user, usernames)).execute()
     LinkCode.delete().where(among(LinkCode.user, usernames)).execute()

@@ -10,6 +10,7 @@ from protos.command_pb2 import RevokeSecrets
 from storage.state.models import all_columns
 from storage.state.models.autograding import RunnerEnvironment
 from storage.state.models.files import BucketUse
+from storage.state.models.lti import LtiAccount
 from storage.state.models.mail import Mailbox, OwedMail
 from storage.state.models.people import ProviderAccount, Session, User
 from storage.state.personal import OnRestore, on_restore
@@ -30,13 +31,14 @@ def revoke_secrets(data: RevokeSecrets, context: ApplyContext) -> lms.PostRespon
 
 
 def revoke_all(*, resets_passwords: bool) -> None:
-    """With `resets_passwords`, passwords and the connections to the OpenID provider end too."""
+    """With `resets_passwords`, passwords and the connections to the OpenID provider and the LMS end too."""
     User.update(is_restored=True).execute()
     # Under early rules, only a session shows that somebody has signed in.
     User.update(arrived=True).where(User.username.in_(Session.select(Session.user))).execute()
     if resets_passwords:
         User.update(arrived=True, password_hash="").where(User.password_hash != "").execute()
         ProviderAccount.delete().execute()
+        LtiAccount.update(is_revoked=True).execute()
         Mailbox.update(is_confirmed=False).execute()
     ProviderAccount.update(is_restored=True, outdated_ms=0).execute()
     mark_addresses_restored()
