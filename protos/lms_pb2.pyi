@@ -570,6 +570,8 @@ from protos.lms.invitations_pb2 import NewJoinDecisions as NewJoinDecisions
 from protos.lms.invitations_pb2 import NewMailInvitations as NewMailInvitations
 from protos.lms.lti_pb2 import BeginLtiLaunchRequest as BeginLtiLaunchRequest
 from protos.lms.lti_pb2 import BeginLtiLaunchResponse as BeginLtiLaunchResponse
+from protos.lms.lti_pb2 import FinishLtiLaunchRequest as FinishLtiLaunchRequest
+from protos.lms.lti_pb2 import FinishLtiLaunchResponse as FinishLtiLaunchResponse
 from protos.lms.lti_pb2 import GetLtiKeysRequest as GetLtiKeysRequest
 from protos.lms.lti_pb2 import GetLtiKeysResponse as GetLtiKeysResponse
 from protos.lms.lti_pb2 import LtiConnection as LtiConnection

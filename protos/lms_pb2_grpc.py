@@ -10,6 +10,7 @@ from protos.lms import cluster_pb2 as protos_dot_lms_dot_cluster__pb2
 from protos.lms import course_pb2 as protos_dot_lms_dot_course__pb2
 from protos.lms import drafts_pb2 as protos_dot_lms_dot_drafts__pb2
 from protos.lms import files_pb2 as protos_dot_lms_dot_files__pb2
+from protos.lms import lti_pb2 as protos_dot_lms_dot_lti__pb2
 from protos.lms import notifications_pb2 as protos_dot_lms_dot_notifications__pb2
 from protos.lms import search_pb2 as protos_dot_lms_dot_search__pb2
 from protos.lms import sessions_pb2 as protos_dot_lms_dot_sessions__pb2
@@ -64,6 +65,26 @@ class LmsServiceStub:
                 '/lms.v1.LmsService/FinishProviderSignIn',
                 request_serializer=protos_dot_lms_dot_sessions__pb2.FinishProviderSignInRequest.SerializeToString,
                 response_deserializer=protos_dot_lms_dot_sessions__pb2.FinishProviderSignInResponse.FromString,
+                _registered_method=True)
+        self.RegisterLtiTool = channel.unary_unary(
+                '/lms.v1.LmsService/RegisterLtiTool',
+                request_serializer=protos_dot_lms_dot_lti__pb2.RegisterLtiToolRequest.SerializeToString,
+                response_deserializer=protos_dot_lms_dot_lti__pb2.RegisterLtiToolResponse.FromString,
+                _registered_method=True)
+        self.BeginLtiLaunch = channel.unary_unary(
+                '/lms.v1.LmsService/BeginLtiLaunch',
+                request_serializer=protos_dot_lms_dot_lti__pb2.BeginLtiLaunchRequest.SerializeToString,
+                response_deserializer=protos_dot_lms_dot_lti__pb2.BeginLtiLaunchResponse.FromString,
+                _registered_method=True)
+        self.FinishLtiLaunch = channel.unary_unary(
+                '/lms.v1.LmsService/FinishLtiLaunch',
+                request_serializer=protos_dot_lms_dot_lti__pb2.FinishLtiLaunchRequest.SerializeToString,
+                response_deserializer=protos_dot_lms_dot_lti__pb2.FinishLtiLaunchResponse.FromString,
+                _registered_method=True)
+        self.GetLtiKeys = channel.unary_unary(
+                '/lms.v1.LmsService/GetLtiKeys',
+                request_serializer=protos_dot_lms_dot_lti__pb2.GetLtiKeysRequest.SerializeToString,
+                response_deserializer=protos_dot_lms_dot_lti__pb2.GetLtiKeysResponse.FromString,
                 _registered_method=True)
         self.Post = channel.unary_unary(
                 '/lms.v1.LmsService/Post',
@@ -202,6 +223,34 @@ class LmsServiceServicer:
 
     def FinishProviderSignIn(self, request, context):
         """Exchanges the provider's code, and opens a session or a request to join. Idempotent. Send the browser's session, if it has one.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def RegisterLtiTool(self, request, context):
+        """Registers the course at an LTI platform, with the code of NewLtiRegistration.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def BeginLtiLaunch(self, request, context):
+        """Returns the address at which a browser continues the platform's login request. Stores nothing.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def FinishLtiLaunch(self, request, context):
+        """Verifies the platform's ID token, and opens a session. Idempotent. Send the browser's session, if it has one.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def GetLtiKeys(self, request, context):
+        """Returns the public key with which the platform verifies the nodes' requests.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -381,6 +430,26 @@ def add_LmsServiceServicer_to_server(servicer, server):
                     servicer.FinishProviderSignIn,
                     request_deserializer=protos_dot_lms_dot_sessions__pb2.FinishProviderSignInRequest.FromString,
                     response_serializer=protos_dot_lms_dot_sessions__pb2.FinishProviderSignInResponse.SerializeToString,
+            ),
+            'RegisterLtiTool': grpc.unary_unary_rpc_method_handler(
+                    servicer.RegisterLtiTool,
+                    request_deserializer=protos_dot_lms_dot_lti__pb2.RegisterLtiToolRequest.FromString,
+                    response_serializer=protos_dot_lms_dot_lti__pb2.RegisterLtiToolResponse.SerializeToString,
+            ),
+            'BeginLtiLaunch': grpc.unary_unary_rpc_method_handler(
+                    servicer.BeginLtiLaunch,
+                    request_deserializer=protos_dot_lms_dot_lti__pb2.BeginLtiLaunchRequest.FromString,
+                    response_serializer=protos_dot_lms_dot_lti__pb2.BeginLtiLaunchResponse.SerializeToString,
+            ),
+            'FinishLtiLaunch': grpc.unary_unary_rpc_method_handler(
+                    servicer.FinishLtiLaunch,
+                    request_deserializer=protos_dot_lms_dot_lti__pb2.FinishLtiLaunchRequest.FromString,
+                    response_serializer=protos_dot_lms_dot_lti__pb2.FinishLtiLaunchResponse.SerializeToString,
+            ),
+            'GetLtiKeys': grpc.unary_unary_rpc_method_handler(
+                    servicer.GetLtiKeys,
+                    request_deserializer=protos_dot_lms_dot_lti__pb2.GetLtiKeysRequest.FromString,
+                    response_serializer=protos_dot_lms_dot_lti__pb2.GetLtiKeysResponse.SerializeToString,
             ),
             'Post': grpc.unary_unary_rpc_method_handler(
                     servicer.Post,
@@ -601,6 +670,114 @@ class LmsService:
             '/lms.v1.LmsService/FinishProviderSignIn',
             protos_dot_lms_dot_sessions__pb2.FinishProviderSignInRequest.SerializeToString,
             protos_dot_lms_dot_sessions__pb2.FinishProviderSignInResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def RegisterLtiTool(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/lms.v1.LmsService/RegisterLtiTool',
+            protos_dot_lms_dot_lti__pb2.RegisterLtiToolRequest.SerializeToString,
+            protos_dot_lms_dot_lti__pb2.RegisterLtiToolResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def BeginLtiLaunch(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/lms.v1.LmsService/BeginLtiLaunch',
+            protos_dot_lms_dot_lti__pb2.BeginLtiLaunchRequest.SerializeToString,
+            protos_dot_lms_dot_lti__pb2.BeginLtiLaunchResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def FinishLtiLaunch(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/lms.v1.LmsService/FinishLtiLaunch',
+            protos_dot_lms_dot_lti__pb2.FinishLtiLaunchRequest.SerializeToString,
+            protos_dot_lms_dot_lti__pb2.FinishLtiLaunchResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def GetLtiKeys(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/lms.v1.LmsService/GetLtiKeys',
+            protos_dot_lms_dot_lti__pb2.GetLtiKeysRequest.SerializeToString,
+            protos_dot_lms_dot_lti__pb2.GetLtiKeysResponse.FromString,
             options,
             channel_credentials,
             insecure,

@@ -16,6 +16,7 @@ from protos.lms import cluster_pb2 as _cluster_pb2
 from protos.lms import course_pb2 as _course_pb2
 from protos.lms import drafts_pb2 as _drafts_pb2
 from protos.lms import files_pb2 as _files_pb2
+from protos.lms import lti_pb2 as _lti_pb2
 from protos.lms import notifications_pb2 as _notifications_pb2
 from protos.lms import search_pb2 as _search_pb2
 from protos.lms import sessions_pb2 as _sessions_pb2
@@ -548,6 +549,8 @@ from protos.lms.invitations_pb2 import NewJoinDecisions as NewJoinDecisions
 from protos.lms.invitations_pb2 import NewMailInvitations as NewMailInvitations
 from protos.lms.lti_pb2 import BeginLtiLaunchRequest as BeginLtiLaunchRequest
 from protos.lms.lti_pb2 import BeginLtiLaunchResponse as BeginLtiLaunchResponse
+from protos.lms.lti_pb2 import FinishLtiLaunchRequest as FinishLtiLaunchRequest
+from protos.lms.lti_pb2 import FinishLtiLaunchResponse as FinishLtiLaunchResponse
 from protos.lms.lti_pb2 import GetLtiKeysRequest as GetLtiKeysRequest
 from protos.lms.lti_pb2 import GetLtiKeysResponse as GetLtiKeysResponse
 from protos.lms.lti_pb2 import LtiConnection as LtiConnection
@@ -929,6 +932,14 @@ class LmsServiceStub:
     """
     FinishProviderSignIn: _grpc.UnaryUnaryMultiCallable[_sessions_pb2.FinishProviderSignInRequest, _sessions_pb2.FinishProviderSignInResponse]
     """Exchanges the provider's code, and opens a session or a request to join. Idempotent. Send the browser's session, if it has one."""
+    RegisterLtiTool: _grpc.UnaryUnaryMultiCallable[_lti_pb2.RegisterLtiToolRequest, _lti_pb2.RegisterLtiToolResponse]
+    """Registers the course at an LTI platform, with the code of NewLtiRegistration."""
+    BeginLtiLaunch: _grpc.UnaryUnaryMultiCallable[_lti_pb2.BeginLtiLaunchRequest, _lti_pb2.BeginLtiLaunchResponse]
+    """Returns the address at which a browser continues the platform's login request. Stores nothing."""
+    FinishLtiLaunch: _grpc.UnaryUnaryMultiCallable[_lti_pb2.FinishLtiLaunchRequest, _lti_pb2.FinishLtiLaunchResponse]
+    """Verifies the platform's ID token, and opens a session. Idempotent. Send the browser's session, if it has one."""
+    GetLtiKeys: _grpc.UnaryUnaryMultiCallable[_lti_pb2.GetLtiKeysRequest, _lti_pb2.GetLtiKeysResponse]
+    """Returns the public key with which the platform verifies the nodes' requests."""
     Post: _grpc.UnaryUnaryMultiCallable[_lms_pb2.PostRequest, _lms_pb2.PostResponse]
     """Creates or changes one item. Returns when a majority has stored it and this node has applied it."""
     Get: _grpc.UnaryUnaryMultiCallable[_lms_pb2.GetRequest, _lms_pb2.GetResponse]
@@ -983,6 +994,14 @@ class LmsServiceAsyncStub(LmsServiceStub):
     """
     FinishProviderSignIn: _aio.UnaryUnaryMultiCallable[_sessions_pb2.FinishProviderSignInRequest, _sessions_pb2.FinishProviderSignInResponse]  # type: ignore[assignment]
     """Exchanges the provider's code, and opens a session or a request to join. Idempotent. Send the browser's session, if it has one."""
+    RegisterLtiTool: _aio.UnaryUnaryMultiCallable[_lti_pb2.RegisterLtiToolRequest, _lti_pb2.RegisterLtiToolResponse]  # type: ignore[assignment]
+    """Registers the course at an LTI platform, with the code of NewLtiRegistration."""
+    BeginLtiLaunch: _aio.UnaryUnaryMultiCallable[_lti_pb2.BeginLtiLaunchRequest, _lti_pb2.BeginLtiLaunchResponse]  # type: ignore[assignment]
+    """Returns the address at which a browser continues the platform's login request. Stores nothing."""
+    FinishLtiLaunch: _aio.UnaryUnaryMultiCallable[_lti_pb2.FinishLtiLaunchRequest, _lti_pb2.FinishLtiLaunchResponse]  # type: ignore[assignment]
+    """Verifies the platform's ID token, and opens a session. Idempotent. Send the browser's session, if it has one."""
+    GetLtiKeys: _aio.UnaryUnaryMultiCallable[_lti_pb2.GetLtiKeysRequest, _lti_pb2.GetLtiKeysResponse]  # type: ignore[assignment]
+    """Returns the public key with which the platform verifies the nodes' requests."""
     Post: _aio.UnaryUnaryMultiCallable[_lms_pb2.PostRequest, _lms_pb2.PostResponse]  # type: ignore[assignment]
     """Creates or changes one item. Returns when a majority has stored it and this node has applied it."""
     Get: _aio.UnaryUnaryMultiCallable[_lms_pb2.GetRequest, _lms_pb2.GetResponse]  # type: ignore[assignment]
@@ -1058,6 +1077,38 @@ class LmsServiceServicer(metaclass=_abc_1.ABCMeta):
         context: _ServicerContext,
     ) -> _typing.Union[_sessions_pb2.FinishProviderSignInResponse, _abc.Awaitable[_sessions_pb2.FinishProviderSignInResponse]]:
         """Exchanges the provider's code, and opens a session or a request to join. Idempotent. Send the browser's session, if it has one."""
+
+    @_abc_1.abstractmethod
+    def RegisterLtiTool(
+        self,
+        request: _lti_pb2.RegisterLtiToolRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lti_pb2.RegisterLtiToolResponse, _abc.Awaitable[_lti_pb2.RegisterLtiToolResponse]]:
+        """Registers the course at an LTI platform, with the code of NewLtiRegistration."""
+
+    @_abc_1.abstractmethod
+    def BeginLtiLaunch(
+        self,
+        request: _lti_pb2.BeginLtiLaunchRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lti_pb2.BeginLtiLaunchResponse, _abc.Awaitable[_lti_pb2.BeginLtiLaunchResponse]]:
+        """Returns the address at which a browser continues the platform's login request. Stores nothing."""
+
+    @_abc_1.abstractmethod
+    def FinishLtiLaunch(
+        self,
+        request: _lti_pb2.FinishLtiLaunchRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lti_pb2.FinishLtiLaunchResponse, _abc.Awaitable[_lti_pb2.FinishLtiLaunchResponse]]:
+        """Verifies the platform's ID token, and opens a session. Idempotent. Send the browser's session, if it has one."""
+
+    @_abc_1.abstractmethod
+    def GetLtiKeys(
+        self,
+        request: _lti_pb2.GetLtiKeysRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lti_pb2.GetLtiKeysResponse, _abc.Awaitable[_lti_pb2.GetLtiKeysResponse]]:
+        """Returns the public key with which the platform verifies the nodes' requests."""
 
     @_abc_1.abstractmethod
     def Post(

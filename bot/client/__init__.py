@@ -47,6 +47,7 @@ from bot.client.events import Event, EventCalls, RecheckSource
 from bot.client.grading import CommentChange, GradeImportOutcome, GradingCalls, ImportedGrade, staged_import
 from bot.client.grading_queue import GivenGrade, GradedPiece, GradingQueueCalls, PieceKey, RegradeAnswer
 from bot.client.invitations import Decisions, InvitationCalls
+from bot.client.lti import LtiCalls
 from bot.client.mail import MailCalls, MailedInvitations
 from bot.client.papers import PaperCalls
 from bot.client.peer_review import PeerReviewCalls
@@ -71,6 +72,7 @@ from bot.core.errors import LmsError
 
 class LmsClient(
     ProviderCalls,
+    LtiCalls,
     InvitationCalls,
     MailCalls,
     PushCalls,

@@ -186,6 +186,8 @@ class ProviderResponse:
 
     query: str
     """The query with which the OpenID provider has sent the browser back."""
+    is_launch: bool = False
+    """The provider is the university's LMS."""
 
 
 @dataclass(frozen=True, slots=True)

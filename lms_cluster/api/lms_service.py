@@ -18,6 +18,7 @@ from lms_cluster.api.events import EventStreams
 from lms_cluster.api.files import FileTransfers
 from lms_cluster.api.joining import Joining
 from lms_cluster.api.limits import Admission, Deadline
+from lms_cluster.api.lti import LtiCalls
 from lms_cluster.api.mail_requests import MailRequests
 from lms_cluster.api.provider_sign_in import ProviderSignIn
 from lms_cluster.api.push_requests import PushRequests
@@ -110,6 +111,7 @@ class LmsService(LmsServiceServicer):
     joining: Joining
     chats: Chats
     provider: ProviderSignIn
+    lti: LtiCalls
     mail: MailRequests
     calendars: Calendars
     push: PushRequests
@@ -147,6 +149,34 @@ class LmsService(LmsServiceServicer):
         with self._admission.admitted():
             session = optional_token_sha256(context)
             return await self.provider.finish(request, session, _deadline(context, PROVIDER_SECONDS))
+
+    @unary
+    async def RegisterLtiTool(  # noqa: N802
+        self, request: lms.RegisterLtiToolRequest, context: Context
+    ) -> lms.RegisterLtiToolResponse:
+        with self._admission.admitted():
+            await self.lti.register(request, _deadline(context, PROVIDER_SECONDS))
+            return lms.RegisterLtiToolResponse()
+
+    @unary
+    async def BeginLtiLaunch(  # noqa: N802
+        self, request: lms.BeginLtiLaunchRequest, context: Context
+    ) -> lms.BeginLtiLaunchResponse:
+        with self._admission.admitted():
+            return await self.lti.begin(request, _deadline(context, READ_SECONDS))
+
+    @unary
+    async def FinishLtiLaunch(  # noqa: N802
+        self, request: lms.FinishLtiLaunchRequest, context: Context
+    ) -> lms.FinishLtiLaunchResponse:
+        with self._admission.admitted():
+            session = optional_token_sha256(context)
+            return await self.lti.finish(request, session, _deadline(context, PROVIDER_SECONDS))
+
+    @unary
+    async def GetLtiKeys(self, request: lms.GetLtiKeysRequest, context: Context) -> lms.GetLtiKeysResponse:  # noqa: N802
+        with self._admission.admitted():
+            return await self.lti.keys()
 
     @unary
     async def AskToJoin(self, request: lms.AskToJoinRequest, context: Context) -> lms.JoinStatus:  # noqa: N802

@@ -86,7 +86,7 @@ class ProviderSignIn:
         if session_sha256:
             await self._reader.principal(session_sha256, deadline)
         begun_ms = self._reader.now_ms()
-        with _reported():
+        with reported():
             async with deadline.limit():
                 url = await provider.authorization_url(Attempt(request.secret, session_sha256, begun_ms))
                 return lms.BeginProviderSignInResponse(url=url, sign_out_url=await provider.sign_out_url())
@@ -97,19 +97,19 @@ class ProviderSignIn:
         """Raises LmsError."""
         config, provider = self._require_provider()
         require_secret_length("token", request.token)
-        response = _parameters(request.response)
-        attempt = _attempt_of(response, request.secret, session_sha256)
+        response = parameters_in(request.response)
+        attempt = attempt_of(response, request.secret, session_sha256)
         if response.get("error") == "access_denied":
             raise lms_error("PROVIDER_DENIED")
         await self._reader.barrier(deadline)
         result = lms.FinishProviderSignInResponse(connected=bool(attempt.session_sha256))
         # After a lost response the code is used up, but the token has its session.
         if not self._reader.read_now(partial(_is_used, attempt)):
-            with self._exchanges.admitted(), _reported():
+            with self._exchanges.admitted(), reported():
                 async with deadline.limit():
                     claims = await provider.claims(attempt, response)
             command = self._command(attempt, claims, config, digest(request.token))
-            result.ended_others = bool((await self._propose(command, deadline)).changed)
+            result.ended_others = bool((await propose_once(self._proposer, command, deadline)).changed)
         token_sha256 = attempt.session_sha256 or digest(request.token)
         (status,) = self._reader.read_now(partial(join_statuses, [token_sha256]))
         if not (status.id or status.session.user.connected):
@@ -157,16 +157,18 @@ class ProviderSignIn:
         command.sign_in_by_provider.request.CopyFrom(request)
         return command
 
-    async def _propose(self, command: Command, deadline: Deadline) -> lms.PostResponse:
-        try:
-            return await self._proposer.propose(command, deadline)
-        except LmsError as error:
-            if error.reason in ("REQUEST_ID_REUSED", "REQUEST_TOO_OLD"):
-                raise lms_error("SIGN_IN_OUTDATED") from error
-            raise
+
+async def propose_once(proposer: Proposer, command: Command, deadline: Deadline) -> lms.PostResponse:
+    """Raises LmsError, SIGN_IN_OUTDATED if its nonce was used or may have been."""
+    try:
+        return await proposer.propose(command, deadline)
+    except LmsError as error:
+        if error.reason in ("REQUEST_ID_REUSED", "REQUEST_TOO_OLD"):
+            raise lms_error("SIGN_IN_OUTDATED") from error
+        raise
 
 
-def _parameters(query: str) -> dict[str, str]:
+def parameters_in(query: str) -> dict[str, str]:
     """Raises LmsError SIGN_IN_OUTDATED if one is repeated, which RFC 6749 forbids."""
     pairs = parse_qsl(query)
     if len(dict(pairs)) < len(pairs):
@@ -174,7 +176,7 @@ def _parameters(query: str) -> dict[str, str]:
     return dict(pairs)
 
 
-def _attempt_of(response: Mapping[str, str], secret: str, session_sha256: bytes) -> Attempt:
+def attempt_of(response: Mapping[str, str], secret: str, session_sha256: bytes) -> Attempt:
     """Raises LmsError SIGN_IN_OUTDATED unless the browser with this secret has begun the sign-in."""
     require_secret_length("secret", secret)
     state = response.get("state", "")
@@ -191,7 +193,7 @@ def _is_used(attempt: Attempt) -> bool:
 
 
 @contextmanager
-def _reported() -> Iterator[None]:
+def reported() -> Iterator[None]:
     try:
         yield
     except (ProviderError, TimeoutError) as error:

@@ -28,6 +28,7 @@ from lms_cluster.api.gate.gate import Gate
 from lms_cluster.api.joining import Joining
 from lms_cluster.api.link_cuts import LinkCuts
 from lms_cluster.api.lms_service import LmsService, Reads
+from lms_cluster.api.lti import LtiCalls
 from lms_cluster.api.mail_requests import MailRequests
 from lms_cluster.api.provider_sign_in import ProviderSignIn
 from lms_cluster.api.push_requests import PushRequests
@@ -39,6 +40,7 @@ from lms_cluster.bucket.access import Bucket
 from lms_cluster.bucket.upkeep import BucketUpkeep
 from lms_cluster.classroom.permissions import STUDENT
 from lms_cluster.config import ClusterConfig, Plaintext, read_secret
+from lms_cluster.lti.tool_key import ToolKey
 from lms_cluster.mail.alerts import AlertMailer
 from lms_cluster.mail.mailer import Mailer
 from lms_cluster.node.backup_times import BackupRecord
@@ -403,6 +405,7 @@ class Services:
         proposer = Proposer(raft_node, disk, clocks, self.reader.clock_changes, rules)
         mailer = Mailer(self.reader, proposer, config.mail)
         push_key = ServerKey(secret)
+        tool_key = ToolKey(self.reader, proposer, secret)
         pusher = Pusher(self.reader, proposer, config, push_key)
         self._provider = ProviderSignIn(proposer, self.reader, config.sign_in, clock)
         self._gate = Gate(self.reader)
@@ -458,6 +461,7 @@ class Services:
             Joining(proposer, self.reader),
             Chats(proposer, self.reader, files, secret),
             self._provider,
+            LtiCalls(proposer, self.reader, tool_key, config.title),
             MailRequests(proposer, self.reader, mails_links=passwords.allowed_for(STUDENT)),
             Calendars(self.reader, secret),
             PushRequests(self.reader, push_key.public, config.push_services),

@@ -13,7 +13,6 @@ from joserfc.errors import (
 from joserfc.jwk import Key, RSAKey, import_key
 from joserfc.jws import JWSRegistry
 
-from lms_cluster.config import SignInConfig
 from lms_cluster.openid.attempt import ProviderError
 from lms_cluster.openid.claims import GOOGLE
 
@@ -47,17 +46,17 @@ def signing_keys(key_set: dict[str, Any]) -> list[Key]:
 
 
 def verified_claims(
-    token: str, keys: list[Key], config: SignInConfig, nonce: str, now: int
+    token: str, keys: list[Key], issuer: str, client_id: str, nonce: str, now: int
 ) -> dict[str, Any]:
     """Raises ProviderError."""
     claims = _signed_claims(token, keys)
     # Google's tokens may name it without the scheme.
-    issuers = [config.issuer, *([GOOGLE.removeprefix("https://")] if config.issuer == GOOGLE else [])]
+    issuers = [issuer, *([GOOGLE.removeprefix("https://")] if issuer == GOOGLE else [])]
     rules = jwt.JWTClaimsRegistry(
         now,
         LEEWAY_SECONDS,
         iss={"essential": True, "values": issuers},
-        aud={"essential": True, "value": config.client_id},
+        aud={"essential": True, "value": client_id},
         sub={"essential": True},
         exp={"essential": True},
         iat={"essential": True},
@@ -69,9 +68,9 @@ def verified_claims(
     except ClaimError as error:
         raise _wrong(error.claim) from None
     # The library accepts a list that contains the expected value.
-    if claims["aud"] not in (config.client_id, [config.client_id]):
+    if claims["aud"] not in (client_id, [client_id]):
         raise _wrong("aud")
-    if claims.get("azp", config.client_id) != config.client_id:
+    if claims.get("azp", client_id) != client_id:
         raise _wrong("azp")
     if claims.get("nonce") != nonce:
         raise _wrong("nonce")

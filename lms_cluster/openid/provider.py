@@ -6,7 +6,7 @@ import time
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Any, Final
-from urllib.parse import quote_plus, urlencode, urlsplit
+from urllib.parse import quote_plus, urlsplit
 
 from joserfc.jwk import Key
 
@@ -15,7 +15,7 @@ from lms_cluster.openid.attempt import Attempt, ProviderError
 from lms_cluster.openid.claims import GOOGLE, ISSUED_AT, Claims, name_in
 from lms_cluster.openid.id_tokens import ALGORITHMS, UnknownKey, signing_keys, time_of_issue, verified_claims
 from lms_cluster.outside_http import NoResponse, OutsideClient
-from protos.shared.web_addresses import is_loopback, is_provider_url
+from protos.shared.web_addresses import is_loopback, is_provider_url, with_query
 
 REQUEST_SECONDS: Final = 4.0
 METADATA_SECONDS: Final = 600.0
@@ -88,7 +88,7 @@ class Provider:
             "code_challenge_method": "S256",
             **({"prompt": "select_account"} if is_google else {"prompt": "login", "max_age": "0"}),
         }
-        return _with_query((await self.metadata()).document["authorization_endpoint"], parameters)
+        return with_query((await self.metadata()).document["authorization_endpoint"], parameters)
 
     async def sign_out_url(self) -> str:
         """Where a browser ends its session at the provider; empty if that is unknown."""
@@ -98,7 +98,7 @@ class Provider:
             return f"{GOOGLE}/Logout"
         endpoint = (await self.metadata()).document.get("end_session_endpoint")
         if isinstance(endpoint, str) and is_provider_url(endpoint, allows_local=self._is_local):
-            return _with_query(endpoint, {"client_id": self._config.client_id})
+            return with_query(endpoint, {"client_id": self._config.client_id})
         return ""
 
     async def claims(self, attempt: Attempt, response: Mapping[str, str]) -> Claims:
@@ -121,10 +121,14 @@ class Provider:
         if not isinstance(token, str):
             raise ProviderError("the token endpoint has sent no ID token")
         try:
-            claims = verified_claims(token, metadata.keys, config, attempt.nonce, now)
+            claims = verified_claims(
+                token, metadata.keys, config.issuer, config.client_id, attempt.nonce, now
+            )
         except UnknownKey:
             metadata = await self.metadata(outdated=metadata)
-            claims = verified_claims(token, metadata.keys, config, attempt.nonce, now)
+            claims = verified_claims(
+                token, metadata.keys, config.issuer, config.client_id, attempt.nonce, now
+            )
         claims[ISSUED_AT] = time_of_issue(claims["iat"], sent_at or now)
         has_claim = config.claim in claims
         # The name and the address tell a person from a namesake.
@@ -151,13 +155,13 @@ class Provider:
         }
         if metadata.lacks("token_endpoint_auth_methods_supported", "client_secret_basic"):
             form |= {"client_id": client_id, "client_secret": self._secret}
-            return await self._request("POST", url, data=form)
+            return await json_object(self._http, "POST", url, data=form)
         credentials = quote_plus(client_id), quote_plus(self._secret)
-        return await self._request("POST", url, data=form, auth=credentials)
+        return await json_object(self._http, "POST", url, data=form, auth=credentials)
 
     async def _with_user_info(self, claims: Json, metadata: Metadata, access_token: object) -> Claims:
         """Shibboleth and others leave the claims of scopes out of the ID token."""
-        if not (isinstance(access_token, str) and _ACCESS_TOKEN.fullmatch(access_token)):
+        if not is_token(access_token):
             raise ProviderError("the token endpoint has sent no access token")
         bearer = {"Authorization": f"Bearer {access_token}"}
         info = await self._get(metadata.document["userinfo_endpoint"], headers=bearer)
@@ -201,22 +205,28 @@ class Provider:
         return metadata
 
     async def _get(self, url: str, **options: Any) -> Json:
-        return (await self._request("GET", url, **options))[0]
-
-    async def _request(self, method: str, url: str, **options: Any) -> tuple[Json, float | None]:
-        try:
-            status, content, sent_at = await self._http.json(method, url, **options)
-        except NoResponse as error:
-            raise ProviderError(str(error)) from None
-        if status != 200:
-            raise Refused(url, status, _error_code(content) if isinstance(content, dict) else "")
-        if not isinstance(content, dict):
-            raise ProviderError(f"the response of {url} is not a JSON object")
-        return content, sent_at
+        return (await json_object(self._http, "GET", url, **options))[0]
 
 
-def _with_query(endpoint: str, parameters: Mapping[str, str]) -> str:
-    return f"{endpoint}{'&' if '?' in endpoint else '?'}{urlencode(parameters)}"
+async def json_object(
+    client: OutsideClient, method: str, url: str, **options: Any
+) -> tuple[Json, float | None]:
+    """Returns the response, and its time by the server's clock. Raises ProviderError."""
+    try:
+        response = await client.json(method, url, **options)
+    except NoResponse as error:
+        raise ProviderError(str(error)) from None
+    content = response.content
+    if response.status not in (200, 201):
+        raise Refused(url, response.status, _error_code(content) if isinstance(content, dict) else "")
+    if not isinstance(content, dict):
+        raise ProviderError(f"the response of {url} is not a JSON object")
+    return content, response.sent_at
+
+
+def is_token(text: object) -> bool:
+    """Whether it can be sent in a header."""
+    return isinstance(text, str) and _ACCESS_TOKEN.fullmatch(text) is not None
 
 
 def _error_code(response: Mapping[str, object]) -> str:

@@ -5,6 +5,7 @@ LTI 1.3: the connection to one course of the university's LMS, which the standar
 
 from google.protobuf import descriptor as _descriptor
 from google.protobuf import message as _message
+from protos.lms import sessions_pb2 as _sessions_pb2
 import builtins as _builtins
 import sys
 import typing as _typing
@@ -279,6 +280,55 @@ class BeginLtiLaunchResponse(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___BeginLtiLaunchResponse: _TypeAlias = BeginLtiLaunchResponse  # noqa: Y015
+
+@_typing.final
+class FinishLtiLaunchRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SECRET_FIELD_NUMBER: _builtins.int
+    RESPONSE_FIELD_NUMBER: _builtins.int
+    TOKEN_FIELD_NUMBER: _builtins.int
+    secret: _builtins.str
+    response: _builtins.str
+    """The fields that the platform has posted, as a query."""
+    token: _builtins.str
+    """As in AskToJoinRequest."""
+    def __init__(
+        self,
+        *,
+        secret: _builtins.str = ...,
+        response: _builtins.str = ...,
+        token: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["response", b"response", "secret", b"secret", "token", b"token"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___FinishLtiLaunchRequest: _TypeAlias = FinishLtiLaunchRequest  # noqa: Y015
+
+@_typing.final
+class FinishLtiLaunchResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SESSION_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def session(self) -> _sessions_pb2.LoginResponse:
+        """Without the token. Absent if the caller is an administrator, who is now offered the launch's course."""
+
+    def __init__(
+        self,
+        *,
+        session: _sessions_pb2.LoginResponse | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["session", b"session"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["session", b"session"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___FinishLtiLaunchResponse: _TypeAlias = FinishLtiLaunchResponse  # noqa: Y015
 
 @_typing.final
 class GetLtiKeysRequest(_message.Message):

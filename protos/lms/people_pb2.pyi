@@ -98,6 +98,7 @@ class User(_message.Message):
     EMAIL_FIELD_NUMBER: _builtins.int
     UNUSED_FIELD_NUMBER: _builtins.int
     CONNECTED_FIELD_NUMBER: _builtins.int
+    FROM_LMS_FIELD_NUMBER: _builtins.int
     UNSUBSCRIBED_FIELD_NUMBER: _builtins.int
     EMAIL_UNPROVED_FIELD_NUMBER: _builtins.int
     CREATED_AT_FIELD_NUMBER: _builtins.int
@@ -130,6 +131,8 @@ class User(_message.Message):
     """Only if one user is requested by id: a student of the class who has never signed in and has no password."""
     connected: _builtins.bool
     """Signs in with the OpenID provider. False from a NewReconnection until the next sign-in there."""
+    from_lms: _builtins.bool
+    """Signs in with the link in the university's LMS."""
     unsubscribed: _builtins.bool
     """Only in KIND_ACCOUNT: has turned off notifications by e-mail."""
     email_unproved: _builtins.bool
@@ -178,6 +181,7 @@ class User(_message.Message):
         email: _builtins.str = ...,
         unused: _builtins.bool = ...,
         connected: _builtins.bool = ...,
+        from_lms: _builtins.bool = ...,
         unsubscribed: _builtins.bool = ...,
         email_unproved: _builtins.bool = ...,
         created_at: _timestamp_pb2.Timestamp | None = ...,
@@ -185,7 +189,7 @@ class User(_message.Message):
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["created_at", b"created_at", "due", b"due"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["administers", b"administers", "assistant", b"assistant", "connected", b"connected", "created_at", b"created_at", "disabled", b"disabled", "display_name", b"display_name", "distinct_name", b"distinct_name", "due", b"due", "email", b"email", "email_unproved", b"email_unproved", "former_usernames", b"former_usernames", "has_begun", b"has_begun", "has_more_time", b"has_more_time", "left", b"left", "permissions", b"permissions", "role", b"role", "sections", b"sections", "self_named", b"self_named", "sourced_id", b"sourced_id", "unsubscribed", b"unsubscribed", "unused", b"unused", "username", b"username", "without_password", b"without_password"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["administers", b"administers", "assistant", b"assistant", "connected", b"connected", "created_at", b"created_at", "disabled", b"disabled", "display_name", b"display_name", "distinct_name", b"distinct_name", "due", b"due", "email", b"email", "email_unproved", b"email_unproved", "former_usernames", b"former_usernames", "from_lms", b"from_lms", "has_begun", b"has_begun", "has_more_time", b"has_more_time", "left", b"left", "permissions", b"permissions", "role", b"role", "sections", b"sections", "self_named", b"self_named", "sourced_id", b"sourced_id", "unsubscribed", b"unsubscribed", "unused", b"unused", "username", b"username", "without_password", b"without_password"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -1,10 +1,11 @@
 """Checks the addresses of the web chat and of the services that nodes call."""
 
 import re
+from collections.abc import Mapping
 from contextlib import suppress
 from functools import lru_cache
 from ipaddress import ip_address
-from urllib.parse import urlsplit
+from urllib.parse import urlencode, urlsplit
 
 _PREFIX = re.compile(r"(/[\w~-][\w.~-]*)*", re.ASCII)
 _HOST = re.compile(r"[a-z0-9_.-]+|[0-9a-f:]+")
@@ -55,6 +56,10 @@ def is_provider_url(url: str, *, allows_local: bool) -> bool:
     )
     is_local = allows_local and parts.scheme == "http" and is_loopback(host or "")
     return bool(host) and is_plain and (parts.scheme == "https" or is_local)
+
+
+def with_query(endpoint: str, parameters: Mapping[str, str]) -> str:
+    return f"{endpoint}{'&' if '?' in endpoint else '?'}{urlencode(parameters)}"
 
 
 def is_push_service(text: str) -> bool:

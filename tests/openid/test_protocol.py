@@ -280,7 +280,9 @@ def test_the_value_for_the_roster_is_read_from_the_claims(tmp_path: Path, config
 def test_the_tokens_of_google_may_name_it_without_the_scheme(tmp_path: Path) -> None:
     key, config = new_key(), sign_in_config(tmp_path, "https://accounts.google.com")
     claims = {"iss": "accounts.google.com", "aud": CLIENT_ID, "sub": "1", "iat": 1, "exp": 9, "nonce": "n"}
-    assert verified_claims(signed_by(key)(claims), [key], config, "n", 5) == claims | {"auth_time": 0}
+    assert verified_claims(
+        signed_by(key)(claims), [key], config.issuer, config.client_id, "n", 5
+    ) == claims | {"auth_time": 0}
 
 
 async def test_the_check_says_what_is_wrong_with_the_provider(

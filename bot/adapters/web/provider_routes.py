@@ -17,6 +17,8 @@ from protos.limits import PROVIDER_RESPONSE_CHARACTERS_MAX
 SECRET_BYTES = 32
 ATTEMPTS_MAX = 5
 """That a browser can have open, each in a tab."""
+LAUNCH = "launch"
+"""This parameter marks a response of the university's LMS."""
 _ATTEMPT = re.compile(r"([0-9a-f]{64}):([\w-]{1,64})", re.ASCII)
 
 
@@ -43,12 +45,18 @@ async def _begin(request: web.Request) -> web.Response:
     browser_of(request)
     adapter, connects = request.app[ADAPTER], field_of(await body_of(request), "connect", False)
     client = signed_in(request).lms if connects else adapter.client
-    secret, name = secrets.token_hex(SECRET_BYTES), _cookie_name(request)
+    secret = secrets.token_hex(SECRET_BYTES)
     url = await client.begin_provider_sign_in(secret)
-    attempts = [(secret, _state_in(urlsplit(url).query)), *_attempts(request)][:ATTEMPTS_MAX]
     response = json_response({"url": url})
-    response.set_cookie(name, ".".join(map(":".join, attempts)), **cookie_attributes(adapter.settings))
+    keep_attempt(request, response, secret, url)
     return response
+
+
+def keep_attempt(request: web.Request, response: web.Response, secret: str, url: str) -> None:
+    """Adds the sign-in that continues at `url` to the browser's cookie."""
+    attempts = [(secret, _state_in(urlsplit(url).query)), *_attempts(request)][:ATTEMPTS_MAX]
+    attributes = cookie_attributes(request.app[ADAPTER].settings)
+    response.set_cookie(_cookie_name(request), ".".join(map(":".join, attempts)), **attributes)
 
 
 async def _sign_out(request: web.Request) -> web.Response:
@@ -71,7 +79,8 @@ def returned(request: web.Request, incoming: Incoming, query: str) -> Incoming:
         )
     # The nodes check the state. If none fits, their refusal comes with a button to try again.
     secret, _state = max(attempts, key=lambda attempt: attempt[1] == _state_in(query))
-    return replace(incoming, text=f"/start {secret}", credential=ProviderResponse(query))
+    response = ProviderResponse(query, is_launch=LAUNCH in dict(parse_qsl(query)))
+    return replace(incoming, text=f"/start {secret}", credential=response)
 
 
 async def _link_telegram(request: web.Request) -> web.Response:

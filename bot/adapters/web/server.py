@@ -17,6 +17,7 @@ from bot.adapters.web import (
     download_links,
     downloads,
     limits,
+    lti_routes,
     mini_app_routes,
     provider_routes,
     retention,
@@ -126,6 +127,7 @@ def application(adapter: WebAdapter) -> web.Application:
     downloads.add_routes(routes)
     ManualRoutes(adapter.settings).add_to(routes)
     provider_routes.add_routes(routes)
+    lti_routes.add_routes(routes)
     panel = PanelRoutes()
     panel.add_to(routes)
     download_links.DownloadLinks(adapter, panel.send_item_file).add_to(routes)

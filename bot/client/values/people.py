@@ -126,6 +126,7 @@ class UserFields:
     email: str = ""
     unused: bool = False
     connected: bool = False
+    from_lms: bool = False
     unsubscribed: bool = False
     email_unproved: bool = False
     created_at: datetime | None = None

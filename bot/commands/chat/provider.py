@@ -25,9 +25,9 @@ def may_have_password(chat: Chat, user: User) -> bool:
     return chat.ways.passwords or user.administers or user.role == "administrator"
 
 
-def is_connected(chat: Chat, user: User) -> bool:
-    """Whether the user can sign in with the provider. Connections stay when the operator turns it off."""
-    return user.connected and bool(chat.ways.provider)
+def signs_in_elsewhere(chat: Chat, user: User) -> bool:
+    """Whether the user can sign in from the LMS, or with the provider, which the operator may turn off."""
+    return user.from_lms or (user.connected and bool(chat.ways.provider))
 
 
 def sign_in_buttons(chat: Chat) -> list[Button]:

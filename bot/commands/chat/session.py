@@ -11,7 +11,7 @@ from bot import arguments
 from bot.arguments.piece_scope import Scope, submission_in
 from bot.arguments.sections import describe_place, listed
 from bot.chat import Chat
-from bot.client import Assignment, FoundChat, JoinStatus, LmsError, NewPassword, Session, User
+from bot.client import Assignment, FoundChat, JoinStatus, LmsError, LtiConnection, NewPassword, Session, User
 from bot.commands.chat import provider, router
 from bot.commands.chat.join_token import begin_joining, end_joining
 from bot.commands.chat.mail_login import mail_buttons
@@ -51,6 +51,7 @@ from bot.core.richtext import Block, Text, lines
 from bot.replies import button, card, in_rows, saved_card
 from bot.replies.drafts import offer_to_delete
 from bot.replies.links import also_in_browser
+from bot.replies.lms_course import offer_card
 from documents.language.name_order import as_spoken
 from protos.errors import ERRORS
 from protos.rules.mail_addresses import is_mailable
@@ -189,6 +190,8 @@ async def start(chat: Chat, values: StartArgs) -> Reply:
         case MiniAppLaunch(bot_label, init_data):
             await chat.host.before_sign_in()
             return await signed_in(chat, await chat.client.login_by_launch(bot_label, init_data))
+        case ProviderResponse(query, is_launch=True):
+            return await _sign_in_by_lms(chat, values["code"] or "", query)
         case ProviderResponse(query):
             return await _sign_in_by_provider(chat, values["code"] or "", query)
     if values["code"] is not None:
@@ -368,14 +371,33 @@ async def _sign_in_by_provider(chat: Chat, secret: str, response: str) -> Reply:
     return welcome
 
 
+async def _sign_in_by_lms(chat: Chat, secret: str, response: str) -> Reply:
+    client = chat.lms if chat.signed_in else chat.client
+    try:
+        await chat.host.before_sign_in()
+        session = await client.finish_lti_launch(secret, response, begin_joining(chat))
+    except LmsError as error:
+        if error.reason not in {"LTI_NO_COURSE", "LTI_ACCOUNT_UNPROVED"} or chat.signed_in:
+            raise
+        return _with_sign_in(chat, replace(card(error.message, buttons=_ways_in(chat)), refused=True))
+    end_joining(chat)
+    if session is not None:
+        return await signed_in(chat, session)
+    offered = (await chat.lms.get_only(LtiConnection)).offered
+    return offer_card(offered) if offered else await _welcome(chat)
+
+
 async def _end_session(chat: Chat) -> None:
     with suppress(LmsError):  # the new session matters more than ending the previous one
         await chat.client.as_user(chat.token).logout()
 
 
 def _needs_password(chat: Chat, user: User) -> bool:
-    is_connected = provider.is_connected(chat, user)
-    return user.without_password and not is_connected and provider.may_have_password(chat, user)
+    return (
+        user.without_password
+        and not provider.signs_in_elsewhere(chat, user)
+        and provider.may_have_password(chat, user)
+    )
 
 
 async def signed_in(chat: Chat, session: Session) -> Reply:
@@ -476,7 +498,7 @@ async def _is_disconnected(chat: Chat) -> bool:
 
 def _has_other_way(chat: Chat, user: User) -> bool:
     gets_links = chat.ways.mails_links and is_mailable(user.email) and Role.ADMINISTRATOR not in chat.roles
-    return provider.is_connected(chat, user) or (gets_links and not user.email_unproved)
+    return provider.signs_in_elsewhere(chat, user) or (gets_links and not user.email_unproved)
 
 
 async def warn_without_password(chat: Chat, values: object) -> Reply | None:
@@ -550,7 +572,7 @@ async def _withdraw_request(chat: Chat) -> Reply:
 
 
 async def _sign_out_elsewhere(chat: Chat) -> Reply:
-    was_connected = provider.is_connected(chat, await chat.lms.account())
+    was_connected = bool(chat.ways.provider) and (await chat.lms.account()).connected
     had_calendar = bool(await chat.lms.calendar_code())
     await chat.lms.logout_others()
     user = await chat.lms.account()

@@ -8,10 +8,11 @@ from bot.arguments.letter_scales import exact_percent
 from bot.chat import Chat
 from bot.client import GradeGroup
 from bot.commands.chat.model_consent import switch_buttons
-from bot.commands.course import details, router
+from bot.commands.course import details, lms, router
 from bot.commands.course.terms import CURRENT, latest_term_name, past_term_named, term_label
 from bot.commands.routing import menu_button
 from bot.core.blocks import Listing, Row
+from bot.core.command import Present
 from bot.core.declarations.arg_kinds import CHANGE
 from bot.core.declarations.args import Arg
 from bot.core.declarations.confirmation import Confirmation
@@ -26,8 +27,16 @@ from bot.settings.course import CONTACT, COURSE_GROUPS, LETTERS, TUTOR
 from bot.settings.groups import SettingGroup
 
 
-class CourseArgs(details.DetailArgs):
+class CourseArgs(details.DetailArgs, lms.LmsArgs):
     group: str | None
+
+
+async def _present(chat: Chat, values: CourseArgs) -> Present | None:
+    return lms.present(values) if lms.is_meant(values) else await details.present_details(chat, values)
+
+
+async def _preview(chat: Chat, values: CourseArgs) -> Reply | None:
+    return lms.preview(values) if lms.is_meant(values) else await details.preview_details(chat, values)
 
 
 @router.command(
@@ -43,16 +52,20 @@ class CourseArgs(details.DetailArgs):
     ),
     details.TITLE,
     details.ZONE,
+    lms.STEP,
+    *lms.FIELDS,
     CHANGE,
-    present=details.present_details,
+    present=_present,
     confirm=Confirmation(
-        details.preview_details,
+        _preview,
         when=N_("Asks for confirmation before it changes the title or the time zone."),
     ),
     label=N_("Settings"),
 )
 async def course_settings(chat: Chat, values: CourseArgs) -> Reply:
     """A button for each setting would fill a phone's screen, so the first card has one for each group."""
+    if lms.is_meant(values):
+        return await lms.run(chat, values)
     if details.is_change(values):
         return await details.change_details(chat, values)
     lists = await setting_lists(chat)
@@ -75,7 +88,7 @@ async def setting_lists(chat: Chat) -> dict[str, Listing]:
             continue
         rows = await _declared_rows(chat, group)
         if group is CONTACT:
-            rows = [*_detail_rows(chat), await _term_row(chat), *rows]
+            rows = [*_detail_rows(chat), await _term_row(chat), *rows, *await lms.rows(chat)]
         if group is LETTERS:
             rows = [*await _total_rows(chat), *rows]
         if rows:

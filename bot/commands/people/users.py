@@ -261,7 +261,7 @@ async def preview_enabling(chat: Chat, values: EnableArgs) -> Reply:
 
 
 def _needs_link(user: User) -> bool:
-    return user.without_password and not user.connected
+    return user.without_password and not (user.connected or user.from_lms)
 
 
 def _way_back(user: User) -> str:
@@ -295,8 +295,8 @@ def _states(user: User) -> list[str]:
     has_state = {
         _("in a past term"): user.left,
         _("disabled"): user.disabled,
-        _("no password yet"): user.without_password and not user.connected,
-        _("university account"): user.connected,
+        _("no password yet"): _needs_link(user),
+        _("university account"): user.connected or user.from_lms,
     }
     return [state for state, applies in has_state.items() if applies]
 

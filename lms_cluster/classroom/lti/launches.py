@@ -19,6 +19,7 @@ from lms_cluster.classroom.rules_versions import LTI_VERSION
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import LtiLaunch, LtiMember
+from storage.state.models.invitations import JoinRequest
 from storage.state.models.lti import LtiAccount, LtiCourse, LtiPlatform
 from storage.state.models.people import Session, User
 
@@ -28,7 +29,7 @@ _SERVICES: Final = ("members_url", "line_items_url", "grade_scopes")
 
 @command("launch_by_lti", roles=CLUSTER, action="log in", label="somebody signs in", since=LTI_VERSION)
 def launch(data: LtiLaunch, context: ApplyContext) -> lms.PostResponse:
-    """The request id follows from the nonce, so an ID token works once. An offer opens no session."""
+    """The request id follows from the nonce, so an ID token works once. `added` is 1 for an offer."""
     if not LtiPlatform.get_or_none(issuer=data.issuer, client_id=data.client_id):
         raise lms_error("LTI_NOT_CONNECTED")
     course, member = connected_course(), data.member
@@ -39,11 +40,12 @@ def launch(data: LtiLaunch, context: ApplyContext) -> lms.PostResponse:
             LtiCourse.update(_services(data)).where(LtiCourse.number == course.number).execute()
     elif course is None and visitor and administers(visitor):
         _offer(data, visitor, context)
-        return context.accepted()
+        return context.accepted(added=1)
     elif (user := _former_student(data)) is None:
         raise lms_error("LTI_OTHER_COURSE" if course else "LTI_NO_COURSE")
     if user.disabled:
         raise lms_error("ACCOUNT_DISABLED")
+    JoinRequest.delete().where(JoinRequest.token_sha256 == data.token_sha256).execute()
     open_session(data.token_sha256, user.username, context.now_ms)
     User.update(arrived=True).where(User.username == user.username, ~User.arrived).execute()
     return context.accepted()
@@ -95,7 +97,7 @@ def _account_of(data: LtiLaunch, visitor: User | None, context: ApplyContext) ->
     if account.is_revoked:
         if visitor != account.user and not _has_both_identifiers(member, account.user):
             raise lms_error("LTI_ACCOUNT_UNPROVED")
-        store_links({member.subject: account.user_id})
+        LtiAccount.update(is_revoked=False).where(LtiAccount.subject == member.subject).execute()
     return account.user
 
 
@@ -112,6 +114,7 @@ def _link_visitor(data: LtiLaunch, visitor: User | None, context: ApplyContext) 
         raise lms_error("LTI_ACCOUNT_UNPROVED")
     if LtiAccount.get_or_none(~LtiAccount.is_revoked, user=visitor.username):
         raise lms_error("OTHER_SUBJECT")
+    store_links({data.member.subject: visitor.username})
     if set(equal_identifiers(data.member, visitor)) != {True}:
         require_recent_sign_in(data.session_sha256, context.now_ms)
-    store_links({data.member.subject: visitor.username})
+        LtiAccount.update(by_session=True).where(LtiAccount.user == visitor.username).execute()

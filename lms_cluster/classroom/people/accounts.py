@@ -58,6 +58,7 @@ from storage.state.events import Cursor
 from storage.state.models.assignments import Assignment
 from storage.state.models.chats import Chat
 from storage.state.models.course import TermStudent
+from storage.state.models.lti import LtiAccount
 from storage.state.models.people import (
     CourseGroup,
     ErasedUser,
@@ -86,10 +87,14 @@ _former_names = CompiledSelect(
     .where(FormerUsername.user.in_(LIST_PARAMETER))
     .order_by(FormerUsername.name)
 )
-_connected = CompiledSelect(
-    ProviderAccount.select(ProviderAccount.user).where(
-        ProviderAccount.user.in_(LIST_PARAMETER), is_settled_connection()
-    )
+_connections = CompiledSelect(
+    User.select(
+        User.username,
+        fn.EXISTS(
+            ProviderAccount.select().where(ProviderAccount.user == User.username, is_settled_connection())
+        ),
+        fn.EXISTS(LtiAccount.select().where(LtiAccount.user == User.username, ~LtiAccount.is_revoked)),
+    ).where(User.username.in_(LIST_PARAMETER))
 )
 
 
@@ -211,6 +216,7 @@ def sign_out_elsewhere(context: ApplyContext, *, disconnects: bool) -> None:
     username = context.author.username
     if disconnects:
         ProviderAccount.delete().where(ProviderAccount.user == username, ProviderAccount.by_session).execute()
+        LtiAccount.update(is_revoked=True).where(LtiAccount.user == username, LtiAccount.by_session).execute()
     end_sessions(username, except_for=context.token_sha256)
     if context.version >= MINI_APP_VERSION:
         revoke_launches(username, context.now_ms)
@@ -461,7 +467,9 @@ def user_items(rows: Sequence[User], past_term: int = 0) -> list[lms.Item]:
     usernames = [row.username for row in rows]
     sections, names = sections_by_user(usernames, past_term), shown_names(usernames)
     former = former_usernames(usernames)
-    connected = {username for (username,) in _connected.tuples(usernames)}
+    connections = list(_connections.tuples(usernames))
+    connected = {username for username, to_provider, _ in connections if to_provider}
+    from_lms = {username for username, _, to_lms in connections if to_lms}
     return [
         lms.Item(
             id=row.username,
@@ -481,6 +489,7 @@ def user_items(rows: Sequence[User], past_term: int = 0) -> list[lms.Item]:
                 former_usernames=former.get(row.username),
                 distinct_name="" if names[row.username] == row.display_name else names[row.username],
                 connected=row.username in connected,
+                from_lms=row.username in from_lms,
             ),
         )
         for row in rows

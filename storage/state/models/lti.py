@@ -65,6 +65,8 @@ class LtiAccount(BaseModel):
     user = ForeignKeyField(User, column_name="username", object_id_name="user_id", unique=True)
     user_id: str
     issuer = impersonal(TextField())
+    by_session = BooleanField(default=False)
+    """Only a session of the user has linked it, and no identifier."""
     is_revoked = BooleanField(default=False)
     """Grades are still sent, but the next launch must prove again whose account it is."""
 

@@ -43,10 +43,11 @@ async function goToProvider(route: string, body: { connect?: boolean }) {
   }
 }
 
-/** Reads the code of a link or the provider's response from the address, and begins an empty chat. */
+/** Reads the code of a link or the response of a provider or an LMS, and begins an empty chat. */
 export function begin() {
   let greeted = "";
-  let response = new URLSearchParams(location.search).has("state") ? location.search.slice(1) : "";
+  const query = new URLSearchParams(location.search).has("state") ? location.search.slice(1) : "";
+  let response = document.documentElement.dataset.launch ?? query;
   if (response) rewriteAddress();
   const founderCode = takeFounderCode();
 

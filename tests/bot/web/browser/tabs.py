@@ -98,6 +98,8 @@ class Tab:
     def __init__(self, page: Page, url: str) -> None:
         self.page, self.url = page, url
         self.problems: list[str] = []
+        self.other_sites: tuple[str, ...] = ()
+        """The addresses that the test may visit besides the chat."""
         self.failures_allowed = ""
         """A pattern for failed requests, such as "ERR_|409". Chromium reports each in the console."""
         self.box = page.locator("textarea#input")
@@ -130,7 +132,7 @@ class Tab:
             self.problems.append(f"{message.text} at {message.location['url']}")
 
     def _note_request(self, request) -> None:
-        if not request.url.startswith((self.url, "blob:", "data:")):
+        if not request.url.startswith((self.url, *self.other_sites, "blob:", "data:")):
             self.problems.append(f"a request to {request.url}")
         if "api/view/" in request.url:  # also that of the Mini App
             self._views_draft = bool(_DRAFT.search(request.post_data or ""))

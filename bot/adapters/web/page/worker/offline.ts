@@ -25,7 +25,7 @@ self.addEventListener("fetch", (event) => {
   const { pathname, search } = new URL(request.url);
   if (request.url.startsWith(STORED_FOLDER)) {
     event.respondWith(storedFile(request.url).then((file) => file ?? Response.error()));
-  } else if (request.mode === "navigate" && pathname === HOME.pathname) {
+  } else if (request.mode === "navigate" && request.method === "GET" && pathname === HOME.pathname) {
     // Any other query is the response of a sign-in, which must reach the server's page.
     if (["", "?offline", "?online"].includes(search)) event.respondWith(openPage(request, search));
   }
