@@ -297,6 +297,23 @@ def _joining(course: LocalCourse, size: Size) -> None:
     course.send(INSTRUCTOR, connect_provider=log.ConnectProvider(identity=identity))
     course.send(ADMINISTRATOR, allow_reconnection=lms.NewReconnection())
     course.send(INSTRUCTOR, create_own_link=log.CreateOwnLink(code_sha256=token, lifetime_ms=1))
+    _lms(course)
+
+
+def _lms(course: LocalCourse) -> None:
+    url, code = "https://lms.example.edu", digest("registration")
+    platform = lms.LtiPlatform(issuer=url, client_id="1", authorization_url=url, token_url=url, keys_url=url)
+    course.send(ADMINISTRATOR, connect_lti_platform=lms.NewLtiPlatform(platform=platform))
+    course.send(ADMINISTRATOR, disconnect_lti=lms.NewLtiDisconnection())
+    course.send(ADMINISTRATOR, allow_lti_registration=lms.NewLtiRegistration(code_sha256=code.hex()))
+    course.send(CLUSTER, register_lti_platform=log.RegisterLtiPlatform(code_sha256=code, platform=platform))
+    course.send(CLUSTER, store_lti_key=log.StoreLtiKey(secret_id=code.hex(), encrypted=code))
+    launch = log.LtiLaunch(issuer=url, client_id="1", session_sha256=digest(ADMINISTRATOR))
+    launch.member.subject, launch.member.role = "1", lms.ROLE_INSTRUCTOR
+    offer = course.send(CLUSTER, "an offer", launch_by_lti=launch)
+    course.send(ADMINISTRATOR, connect_lti_course=lms.NewLtiCourse(number=offer.index))
+    launch.member.subject, launch.member.role, launch.token_sha256 = "2", lms.ROLE_ASSISTANT, digest("launch")
+    course.send(CLUSTER, "a new member", launch_by_lti=launch)
 
 
 def _assignments(course: LocalCourse, size: Size) -> None:

@@ -36,6 +36,9 @@ ABOUT_OWN_ACCOUNT = (
 """A new administrator sends each, so that the readers keep their sessions and roles."""
 NOT_PLAYED = ("revoke_secrets", "change_papers", "match_paper")
 """The first signs out all readers; tests/accounts covers it. test_papers.py checks who gets a paper."""
+NOT_PLAYED += ("allow_lti_registration", "register_lti_platform", "connect_lti_platform", "disconnect_lti")
+NOT_PLAYED += ("launch_by_lti", "connect_lti_course", "store_lti_key")
+"""These need one another in a fixed order. test_lti_launches.py checks who reads their texts."""
 _LETTERS = {
     "assignment_id": "A",
     "material_id": "M",

@@ -31,6 +31,7 @@ CALLS = {"Post", "Get", "Download", "Watch", "Recheck", "CorrectSpelling", "GetS
 """Those of LmsService whose results are checked."""
 CALLS_ABOUT_CALLER = {"Login", "Logout", "Upload", "CheckUpload", "AskToJoin", "CheckJoinRequests"}
 CALLS_ABOUT_CALLER |= {"BeginProviderSignIn", "FinishProviderSignIn"}
+CALLS_ABOUT_CALLER |= {"RegisterLtiTool", "BeginLtiLaunch", "FinishLtiLaunch", "GetLtiKeys"}
 CALLS_ABOUT_CALLER |= {"MailSignInLink", "Unsubscribe", "GetCalendarCode", "GetPush"}
 CALLS_ABOUT_CALLER |= {"SaveChats", "FindChats", "HoldLease", "SaveDrafts", "ChangeDraft", "GetDrafts"}
 """They return no text of the course."""

@@ -1,12 +1,14 @@
 """What a launch from the university's LMS opens, once a node has verified its signature."""
 
 import json
+from contextlib import suppress
 from typing import Any
 
 import pytest
 
 from lms_cluster.classroom.invitations.join_requests import join_statuses
 from lms_cluster.classroom.lti.members import People
+from lms_cluster.classroom.operations import COLLECTIONS
 from lms_cluster.classroom.people.sign_in_links import users_without_access
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.privacy.export import own_data
@@ -249,6 +251,17 @@ def test_a_registration_code_works_once_and_expires(course: Course) -> None:
 def test_a_platforms_addresses_are_encrypted(course: Course, url: str) -> None:
     refused = course.refused("root", connect_lti_platform={"platform": PLATFORM | {"keys_url": url}})
     assert refused.reason == "INVALID_FIELD"
+
+
+def test_only_staff_read_the_connection_and_nobody_reads_the_ids_of_others(connected: Course) -> None:
+    assert launch(connected, "id-at-the-lms", **NOOR) == "noor"
+    for reader in "root", "grace", "ann":
+        read = ""
+        for kind in COLLECTIONS:
+            with suppress(LmsError):
+                read += str(connected.get(reader, kind))
+        assert "id-at-the-lms" not in read
+        assert ("Raft" in read) == (ISSUER in read) == (reader != "ann")
 
 
 def test_the_export_has_the_platforms_id_and_the_erasure_removes_it(connected: Course) -> None:

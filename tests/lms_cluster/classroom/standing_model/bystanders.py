@@ -198,6 +198,16 @@ def _accounts(run: Run) -> Iterator[Example]:
     yield "ann", "connect_provider", {"identity": identity | {"username": "ann"}}
     yield "", "sign_in_by_provider", {"identity": identity, "request": {"token_sha256": token("browser")}}
     yield "root", "allow_reconnection", {}
+    platform = dict.fromkeys(("issuer", "authorization_url", "token_url", "keys_url"), "https://lms.example")
+    yield "root", "connect_lti_platform", {"platform": platform | {"client_id": "tool"}}
+    yield "root", "disconnect_lti", {}
+    yield "root", "allow_lti_registration", {"code_sha256": token("lti").hex()}
+    registration = {"code_sha256": token("lti"), "platform": platform | {"client_id": "tool"}}
+    yield "", "register_lti_platform", registration
+    yield "", "store_lti_key", {"secret_id": "1", "encrypted": b"key"}
+    launch = {"issuer": platform["issuer"], "client_id": "tool", "session_sha256": token("root")}
+    yield "", "launch_by_lti", launch | {"member": {"subject": "1", "role": lms.ROLE_INSTRUCTOR}}
+    yield "root", "connect_lti_course", {"number": len(run.course.log)}
     yield "ann", "create_own_link", {"code_sha256": token("own link"), "lifetime_ms": HOUR}
     yield "grace", "link_group", {"title": "The class", "token_sha256": token("group")}
     yield "root", "change_staff", {"username": "alan", "role": lms.ROLE_ASSISTANT}
