@@ -51,6 +51,8 @@ def site(tmp_path: Path) -> Iterator[Site]:
         site.send(ANN, set_push_subscription={"endpoint": "phone", "browser_key": b"k", "auth_secret": b"s"})
         site.send(hold_lease={"key_sha256": token("bot")})
         site.send(change_runner={"name": "lab", "token_sha256": token("lab")})
+        site.send(ROOT, allow_lti_registration={"code_sha256": token("lti").hex()})
+        site.send(store_lti_key={"secret_id": "1", "encrypted": b"key"})
         queue_mail(site, b"first")
         yield site
 
@@ -79,7 +81,8 @@ def test_no_secret_that_gives_access_is_left(site: Site, recovers: bool, resets:
     site.go_back(site.back_up(), recovers=recovers, resets_passwords=resets)
     passwords = set() if resets else {"User.password_hash"}
     revoked = {"Invitation.code", "JoinRequest.token_sha256"}  # the next test tries them
-    assert stored_secrets(site) == {"Chat.token_sha256", "Lease.key_sha256", *revoked, *passwords}
+    encrypted = {"LtiKey.encrypted"}  # with the cluster's secret
+    assert stored_secrets(site) == {"Chat.token_sha256", "Lease.key_sha256", *encrypted, *revoked, *passwords}
     assert not sign_in_at_provider(site, "ann")
     site.send(create_session={"username": "root", "token_sha256": ROOT})
     site.send(ROOT, allow_reconnection={})

@@ -4,7 +4,6 @@ A request from the LMS carries none of the chat's cookies. So a launch only retu
 back as a message, like the response of the OpenID provider.
 """
 
-import asyncio
 import secrets
 from base64 import b64encode
 from hashlib import sha256
@@ -14,7 +13,7 @@ from urllib.parse import parse_qsl, urlencode
 from aiohttp import web
 
 from bot.adapters.web.provider_routes import LAUNCH, SECRET_BYTES, keep_attempt
-from bot.adapters.web.responses import BODY_SECONDS, text_page
+from bot.adapters.web.responses import bytes_of, text_page
 from bot.adapters.web.static import file_at
 from bot.adapters.web.visitors import ADAPTER
 from bot.client import LmsError
@@ -79,8 +78,7 @@ async def _launch(request: web.Request) -> web.Response:
 
 
 async def _parameters(request: web.Request) -> dict[str, str]:
-    async with asyncio.timeout(BODY_SECONDS):
-        form = (await request.read()).decode(errors="replace")
+    form = (await bytes_of(request)).decode(errors="replace")
     return dict(parse_qsl(form or request.rel_url.raw_query_string))
 
 

@@ -70,15 +70,21 @@ def bad_request() -> Refusal:
     return Refusal(400, _("The page sent a request that I cannot read. Please reload it."))
 
 
-async def body_of(request: web.Request) -> dict[str, Any]:
-    """The JSON object in the request. Raises Refusal."""
+async def bytes_of(request: web.Request) -> bytes:
+    """Reads the body. Raises Refusal."""
     try:
         async with asyncio.timeout(BODY_SECONDS):
-            body = json.loads(await request.read())
+            return await request.read()
     except web.HTTPRequestEntityTooLarge:
         raise Refusal(413, _("That text is too long. Please send it as a file.")) from None
     except TimeoutError:
         raise Refusal(408, _("The connection is too slow. Please try again."), 1) from None
+
+
+async def body_of(request: web.Request) -> dict[str, Any]:
+    """The JSON object in the request. Raises Refusal."""
+    try:
+        body = json.loads(await bytes_of(request))
     except ValueError, RecursionError:
         raise bad_request() from None
     if not isinstance(body, dict):

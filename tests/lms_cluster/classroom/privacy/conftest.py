@@ -65,6 +65,15 @@ def _enroll(course: Course) -> None:
         "username": HER,
     }
     course.accepted(HER, connect_provider={"identity": identity})
+    platform = dict.fromkeys(("issuer", "authorization_url", "token_url", "keys_url"), "https://lms.example")
+    course.accepted("root", connect_lti_platform={"platform": platform | {"client_id": "tool"}})
+    launch = {"issuer": platform["issuer"], "client_id": "tool"}
+    teacher = {"member": {"subject": "1", "role": lms.ROLE_INSTRUCTOR}, "session_sha256": token("root")}
+    offer = course.accepted("", launch_by_lti=launch | teacher)
+    course.accepted("root", connect_lti_course={"number": offer.index})
+    member = {"subject": "zqxsubject", "role": lms.ROLE_STUDENT, "sourced_id": "zqxnumber7"}
+    sessions = {"session_sha256": token(HER), "token_sha256": token(HER)}
+    course.accepted("", launch_by_lti={"member": member, **launch, **sessions})
     course.accepted("", switch_mail={"on": True})
     for each in (HER, "cleo"):
         course.accepted("", request_mail_link={"username": each})

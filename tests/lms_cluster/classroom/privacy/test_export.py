@@ -22,7 +22,7 @@ pytestmark = pytest.mark.slow
 
 def test_the_export_has_her_data_without_drafts_of_grades_and_secrets(marked: Course) -> None:
     data = exported(marked, HER)
-    names = "user former first maiden last number filename"
+    names = "subject user former first maiden last number filename"
     work = "collected printed essay opening delayed ending feedback mark regrade reply teamcomment"
     questions = "corrected private answer followup common reworded earlier tutor part explained illness"
     assert markers_in(data) == {
