@@ -12,7 +12,7 @@ from lms_cluster.api.account_writes import has_stored_outcome
 from lms_cluster.api.auth import digest
 from lms_cluster.api.joining import require_secret_length
 from lms_cluster.api.limits import Admission, Deadline, HourlyUse
-from lms_cluster.classroom.invitations.introductions import Introduction
+from lms_cluster.classroom.invitations.introductions import username_for
 from lms_cluster.classroom.invitations.join_requests import join_statuses
 from lms_cluster.classroom.invitations.provider_sign_in import checked_user
 from lms_cluster.classroom.people.authentications import require_own_authentication
@@ -152,7 +152,7 @@ class ProviderSignIn:
         request = AskToJoin(token_sha256=token_sha256)
         request.introduction = introduction_in(claims, config)
         request.display_name = name_in(claims) or request.introduction[:DISPLAY_NAME_CHARACTERS_MAX].strip()
-        request.username = Introduction(request.display_name, (), ()).username
+        request.username = username_for(request.display_name)
         command.sign_in_by_provider.identity.CopyFrom(identity)
         command.sign_in_by_provider.request.CopyFrom(request)
         return command

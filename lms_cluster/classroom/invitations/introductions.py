@@ -43,10 +43,15 @@ class Introduction:
 
     @property
     def username(self) -> str:
-        """The username for a new account, such as "ada.lovelace"."""
-        words = [word for word in search_words(without_umlauts(self.name)) if word.isascii()]
-        username = ".".join(words)[:USERNAME_CHARACTERS_MAX].strip(".")
-        return username if len(username) > 1 else "student"
+        return username_for(self.name)
+
+
+def username_for(name: str) -> str:
+    """Returns the username for a new account, such as "ada.lovelace". Apply uses this, so a change needs a
+    new version of the rules."""
+    words = [word for word in search_words(without_umlauts(name)) if word.isascii()]
+    username = ".".join(words)[:USERNAME_CHARACTERS_MAX].strip(".")
+    return username if len(username) > 1 else "student"
 
 
 def read_introduction(typed: str) -> Introduction:

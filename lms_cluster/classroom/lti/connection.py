@@ -4,6 +4,7 @@ A platform signs launches from all its courses. So a course counts only after an
 it, in a browser in which they are signed in, and has confirmed it.
 """
 
+import re
 from collections.abc import Iterator
 from typing import Final
 
@@ -18,10 +19,11 @@ from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import RegisterLtiPlatform, StoreLtiKey
 from protos.limits import LTI_REGISTRATION_DAYS, NAME_CHARACTERS_MAX
-from protos.shared.web_addresses import is_provider_url
 from storage.state.models.lti import LtiAccount, LtiCourse, LtiKey, LtiPlatform, LtiRegistration
 
 _PLATFORM_FIELDS: Final = tuple(lms.LtiPlatform.DESCRIPTOR.fields_by_name)
+_ENCRYPTED: Final = re.compile(r"https://[A-Za-z0-9.-]+(:[0-9]{1,5})?(/[!-~]*)?")
+_LOCAL: Final = re.compile(r"http://(127\.0\.0\.1|localhost)(:[0-9]{1,5})?(/[!-~]*)?")
 
 
 def connected_platform() -> lms.LtiPlatform | None:
@@ -109,9 +111,9 @@ def connect_platform(data: lms.NewLtiPlatform, context: ApplyContext) -> lms.Pos
     columns, fields = {name: getattr(data.platform, name) for name in _PLATFORM_FIELDS}, Fields()
     for name, value in columns.items():
         fields.line(name, value, NAME_CHARACTERS_MAX, optional=name == "audience")
-    is_local = data.platform.issuer.startswith("http://")
+    allowed = _LOCAL if _LOCAL.fullmatch(data.platform.issuer) else _ENCRYPTED
     for name in "issuer", "authorization_url", "token_url", "keys_url":
-        if columns[name] and not is_provider_url(columns[name], allows_local=is_local):
+        if columns[name] and not allowed.fullmatch(columns[name]):
             fields.wrong(name, "NOT_HTTPS")
     fields.done()
     LtiRegistration.delete().execute()

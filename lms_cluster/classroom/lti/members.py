@@ -8,7 +8,7 @@ from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 
 from lms_cluster.classroom.context import ApplyContext
-from lms_cluster.classroom.invitations.introductions import Introduction
+from lms_cluster.classroom.invitations.introductions import username_for
 from lms_cluster.classroom.invitations.join_requests import NewStudents
 from lms_cluster.classroom.people.accounts import is_person
 from lms_cluster.classroom.people.arrivals import is_unused
@@ -120,7 +120,7 @@ def _add_accounts(members: Sequence[LtiMember], context: ApplyContext) -> dict[s
     names, usernames, rows = NewStudents(), {}, []
     taken = set(map(plain_number, values(User.select(User.sourced_id))))
     for member in members:
-        wanted = Introduction(member.display_name, (), ()).username
+        wanted = username_for(member.display_name)
         username = usernames[member.subject] = names.add(wanted, member.display_name)
         number = "" if plain_number(member.sourced_id) in taken else member.sourced_id
         taken.add(plain_number(number))
