@@ -157,6 +157,15 @@ async def test_a_login_request_of_another_platform_is_not_sent_on(connected: Cam
         assert (response.status, b"not connected to this LMS" in body) == (400, True)
 
 
+async def test_only_an_administrator_disconnects_and_only_after_a_card(connected: Campus) -> None:
+    async with Page(connected.root.url) as page:
+        await page.sign_in("grace")
+        assert "Only administrators" in text_of(await page.say("/course lms=disconnect"))
+        assert "Nobody can sign in from “Raft”" in text_of(await connected.root.press("Disconnect"))
+        assert "Disconnected" in text_of(await connected.root.press("Confirm"))
+        assert "not connected yet" in await arrive(page, await connected.form(page, {}))
+
+
 async def test_the_private_key_is_neither_published_nor_stored_in_the_clear(campus: Campus) -> None:
     commands = []
     campus.classroom.after_each(commands.append)
