@@ -34,6 +34,8 @@ class Response(NamedTuple):
     """None unless it is JSON."""
     sent_at: float | None
     """The header Date: the time by the server's clock."""
+    next_url: str = ""
+    """The next page, from the header Link."""
 
 
 class OutsideClient:
@@ -85,7 +87,7 @@ class OutsideClient:
             sent_at = parsedate_to_datetime(response.headers.get("Date", "")).timestamp()
         except ValueError, OverflowError:
             sent_at = None
-        return Response(response.status_code, content, sent_at)
+        return Response(response.status_code, content, sent_at, response.links.get("next", {}).get("url", ""))
 
     def _client(self, url: str) -> httpx.AsyncClient:
         """Created on first use, so that a node starts in spite of a wrong proxy setting."""

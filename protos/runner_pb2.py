@@ -93,6 +93,10 @@ try:
 except AttributeError:
   protos_dot_lms_dot_invitations__pb2 = protos_dot_lms__pb2.protos.lms.invitations_pb2
 try:
+  protos_dot_lms_dot_lti__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_lti__pb2
+except AttributeError:
+  protos_dot_lms_dot_lti__pb2 = protos_dot_lms__pb2.protos.lms.lti_pb2
+try:
   protos_dot_lms_dot_materials__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_materials__pb2
 except AttributeError:
   protos_dot_lms_dot_materials__pb2 = protos_dot_lms__pb2.protos.lms.materials_pb2

@@ -104,6 +104,26 @@ TEXTS: Mapping[str, str] = {
     ),
     "PUSH_NO_REPLY": "notifications to devices are not sent ({details}): check the firewall and https_proxy",
     "PUSH_REFUSED": "refuses notifications to devices ({reply}): check web_url and the clocks of the nodes",
+    "LTI_NO_REPLY": "The LMS cannot be reached: {details}.",
+    "LTI_NO_TOKEN": "The LMS does not accept Homeroom's key (HTTP {status}). Ask its administrator.",
+    "LTI_REFUSED": "The LMS answers with an error (HTTP {status}).",
+    "LTI_BAD_REPLY": "The answer of the LMS is incomplete or invalid.",
+    "LTI_NO_SERVICE": (
+        "The LMS does not allow this. Ask its administrator, and then open the link in the LMS again."
+    ),
+    "LTI_SCORE_REFUSED": (
+        "The LMS refuses them (HTTP {status}). Check that the students are in its course, and that the "
+        "column is published and not locked."
+    ),
+    "LTI_NOT_LINKED": "The students are not linked yet. They can sign in here, then open the link in the LMS.",
+    "LTI_UNMATCHED": (
+        "Members of the LMS who are not linked to an account: {count}. They can sign in here, then open the "
+        "link there."
+    ),
+    "LTI_TOO_MANY_MEMBERS": "The course in the LMS has more than {max} members, which is the limit.",
+    "LTI_TOO_MANY_DROPPED": (
+        "The LMS no longer lists {count} of the people here. That may be a mistake, so nobody was disabled."
+    ),
     "MAIL_NAME": "the name {host} is unknown: check server in [mail]",
     "MAIL_PORT": "{host} refuses connections on port {port}: check the port, which is usually 587 or 465",
     "MAIL_NO_REPLY": "{server} does not answer: check the port, and whether a firewall is in the way",

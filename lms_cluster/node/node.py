@@ -40,6 +40,8 @@ from lms_cluster.bucket.access import Bucket
 from lms_cluster.bucket.upkeep import BucketUpkeep
 from lms_cluster.classroom.permissions import STUDENT
 from lms_cluster.config import ClusterConfig, Plaintext, read_secret
+from lms_cluster.lti.grade_sender import GradeSender
+from lms_cluster.lti.roster_follower import RosterFollower
 from lms_cluster.lti.tool_key import ToolKey
 from lms_cluster.mail.alerts import AlertMailer
 from lms_cluster.mail.mailer import Mailer
@@ -508,6 +510,8 @@ class Services:
             "test runs": self.runners.watch,
             "mail": mailer.run,
             "push": pusher.run,
+            "roster of the LMS": RosterFollower(self.reader, proposer, tool_key).run,
+            "grades for the LMS": GradeSender(self.reader, proposer, tool_key).run,
             "watch of the bucket": bucket.watch,
             "marks in the bucket": bucket.mark,
             "work on the bucket": bucket.lead,

@@ -3,9 +3,13 @@
 isort:skip_file
 LTI 1.3: the connection to one course of the university's LMS, which the standard calls the platform."""
 
+from collections import abc as _abc
 from google.protobuf import descriptor as _descriptor
 from google.protobuf import message as _message
+from google.protobuf.internal import containers as _containers
+from google.protobuf.internal import enum_type_wrapper as _enum_type_wrapper
 from protos.lms import sessions_pb2 as _sessions_pb2
+from protos.lms import texts_pb2 as _texts_pb2
 import builtins as _builtins
 import sys
 import typing as _typing
@@ -16,6 +20,30 @@ else:
     from typing_extensions import TypeAlias as _TypeAlias, Never as _Never
 
 DESCRIPTOR: _descriptor.FileDescriptor
+
+class _LtiGrades:
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
+
+class _LtiGradesEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_LtiGrades.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
+    LTI_GRADES_UNSPECIFIED: _LtiGrades.ValueType  # 0
+    LTI_GRADES_NOTHING: _LtiGrades.ValueType  # 1
+    LTI_GRADES_ASSIGNMENTS: _LtiGrades.ValueType  # 2
+    """A column for each assignment."""
+    LTI_GRADES_TOTAL: _LtiGrades.ValueType  # 3
+    """One column, in percent."""
+
+class LtiGrades(_LtiGrades, metaclass=_LtiGradesEnumTypeWrapper):
+    """Which grades the LMS gets. A draft grade is never sent, nor counted in the total."""
+
+LTI_GRADES_UNSPECIFIED: LtiGrades.ValueType  # 0
+LTI_GRADES_NOTHING: LtiGrades.ValueType  # 1
+LTI_GRADES_ASSIGNMENTS: LtiGrades.ValueType  # 2
+"""A column for each assignment."""
+LTI_GRADES_TOTAL: LtiGrades.ValueType  # 3
+"""One column, in percent."""
+Global___LtiGrades: _TypeAlias = LtiGrades  # noqa: Y015
 
 @_typing.final
 class LtiPlatform(_message.Message):
@@ -190,6 +218,100 @@ class NewLtiDisconnection(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___NewLtiDisconnection: _TypeAlias = NewLtiDisconnection  # noqa: Y015
+
+@_typing.final
+class LtiExchange(_message.Message):
+    """What the leader exchanges with the LMS. There is one item while the term has a connected course."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    GRADES_FIELD_NUMBER: _builtins.int
+    ROSTER_PROBLEM_FIELD_NUMBER: _builtins.int
+    WAITING_FIELD_NUMBER: _builtins.int
+    FAILURES_FIELD_NUMBER: _builtins.int
+    grades: Global___LtiGrades.ValueType
+    """Unset until an instructor has chosen. Nothing is sent before that."""
+    waiting: _builtins.int
+    """How many grades have not arrived, with those in `failures`."""
+    @_builtins.property
+    def roster_problem(self) -> _texts_pb2.Text:
+        """Why the roster here may differ from that of the LMS."""
+
+    @_builtins.property
+    def failures(self) -> _containers.RepeatedCompositeFieldContainer[Global___LtiFailure]: ...
+    def __init__(
+        self,
+        *,
+        grades: Global___LtiGrades.ValueType | None = ...,
+        roster_problem: _texts_pb2.Text | None = ...,
+        waiting: _builtins.int = ...,
+        failures: _abc.Iterable[Global___LtiFailure] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_grades", b"_grades", "grades", b"grades", "roster_problem", b"roster_problem"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_grades", b"_grades", "failures", b"failures", "grades", b"grades", "roster_problem", b"roster_problem", "waiting", b"waiting"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__grades: _TypeAlias = _typing.Literal["grades"]  # noqa: Y015
+    _WhichOneofArgType__grades: _TypeAlias = _typing.Literal["_grades", b"_grades"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__grades) -> _WhichOneofReturnType__grades | None: ...
+
+Global___LtiExchange: _TypeAlias = LtiExchange  # noqa: Y015
+
+@_typing.final
+class LtiFailure(_message.Message):
+    """The grades that have not arrived for one reason."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    REASON_FIELD_NUMBER: _builtins.int
+    COUNT_FIELD_NUMBER: _builtins.int
+    STUDENTS_FIELD_NUMBER: _builtins.int
+    ASSIGNMENTS_FIELD_NUMBER: _builtins.int
+    count: _builtins.int
+    @_builtins.property
+    def reason(self) -> _texts_pb2.Text: ...
+    @_builtins.property
+    def students(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The first few names of the students, and titles of the assignments."""
+
+    @_builtins.property
+    def assignments(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
+    def __init__(
+        self,
+        *,
+        reason: _texts_pb2.Text | None = ...,
+        count: _builtins.int = ...,
+        students: _abc.Iterable[_builtins.str] | None = ...,
+        assignments: _abc.Iterable[_builtins.str] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["reason", b"reason"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignments", b"assignments", "count", b"count", "reason", b"reason", "students", b"students"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___LtiFailure: _TypeAlias = LtiFailure  # noqa: Y015
+
+@_typing.final
+class NewLtiGrades(_message.Message):
+    """By an instructor, for the current term. Grades that were sent and are no longer chosen are cleared in the LMS."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    GRADES_FIELD_NUMBER: _builtins.int
+    grades: Global___LtiGrades.ValueType
+    def __init__(
+        self,
+        *,
+        grades: Global___LtiGrades.ValueType = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["grades", b"grades"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewLtiGrades: _TypeAlias = NewLtiGrades  # noqa: Y015
 
 @_typing.final
 class RegisterLtiToolRequest(_message.Message):

@@ -8,6 +8,7 @@ import json
 import sys
 import threading
 import uuid
+from functools import cache
 from tempfile import TemporaryDirectory
 from types import SimpleNamespace
 from unittest.mock import MagicMock
@@ -19,12 +20,15 @@ from django.core.management import call_command
 from django.core.wsgi import get_wsgi_application
 from django.http import JsonResponse
 from django.urls import include, path
+from joserfc.jwk import RSAKey
 from opaque_keys.edx.keys import UsageKey
 lazy from lti_consumer import data, models
+lazy from lti_consumer.lti_1p3 import consumer
 lazy from lti_consumer.plugin import compat, views
 
 urlpatterns = []
 _members = {}
+_KEY = RSAKey.generate_key(2048).as_pem(private=True).decode()
 
 
 class Control:
@@ -36,7 +40,9 @@ class Control:
             version="lti_1p3",
             config_store="CONFIG_ON_DB",
             location=UsageKey.from_string(place),
-            lti_1p3_passport=models.Lti1p3Passport.objects.create(),
+            lti_1p3_passport=models.Lti1p3Passport.objects.create(
+                lti_1p3_internal_private_key=_KEY, lti_1p3_internal_private_key_id="1"
+            ),
             lti_advantage_enable_nrps=True,
             lti_advantage_ags_mode="programmatic",
         )
@@ -102,6 +108,8 @@ def _set_up(folder):
     django.setup()
     urlpatterns.extend([path("api/", include("lti_consumer.plugin.urls")), path("control/<name>", _control)])
     call_command("migrate", run_syncdb=True, verbosity=0)
+    # It would validate its private key in each request, which takes most of the time.
+    consumer.PlatformKeyHandler = cache(consumer.PlatformKeyHandler)
     # The package gets these from the rest of Open edX.
     compat.load_block_as_user = compat.get_user_from_external_user_id = MagicMock()
     compat.get_course_members = lambda _: _members

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from enum import Enum
 from bot.client.contract import Post
+from bot.core.i18n import LazyText
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -18,6 +20,29 @@ class LtiConnection:
 class LtiCourse:
     number: int = 0
     title: str = ""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class LtiExchange:
+    id: str = ""
+    grades: LtiGrades | None = None
+    roster_problem: LazyText | None = None
+    waiting: int = 0
+    failures: tuple[LtiFailure, ...] = ()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class LtiFailure:
+    reason: LazyText
+    count: int = 0
+    students: tuple[str, ...] = ()
+    assignments: tuple[str, ...] = ()
+
+
+class LtiGrades(Enum):
+    NOTHING = "nothing"
+    ASSIGNMENTS = "assignments"
+    TOTAL = "total"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -38,6 +63,11 @@ class NewLtiCourse(Post["None"]):
 @dataclass(frozen=True, slots=True, kw_only=True)
 class NewLtiDisconnection(Post["None"]):
     pass
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewLtiGrades(Post["None"]):
+    grades: LtiGrades
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -43,6 +43,7 @@ if TYPE_CHECKING:
     from bot.client.values.invitations import Invitation
     from bot.client.values.invitations import JoinRequest
     from bot.client.values.lti import LtiConnection
+    from bot.client.values.lti import LtiExchange
     from bot.client.values.materials import FileDecision
     from bot.client.values.materials import Origin
     from bot.client.values.papers import Paper
@@ -134,6 +135,7 @@ type Readable = (
     | Lecture
     | LivePoll
     | LtiConnection
+    | LtiExchange
     | Material
     | Origin
     | Paper

@@ -16,6 +16,7 @@ from bot.client import (
     Grade,
     ListSlice,
     LmsError,
+    LtiExchange,
     Regrade,
     Scheduled,
     Submission,
@@ -33,6 +34,7 @@ from bot.core.errors import ignoring
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button
 from bot.replies import button, total_group
+from bot.replies.lms_exchange import exchange_button, not_arrived
 from bot.replies.quiz_rules import lost_time_buttons, writers_button
 from bot.replies.scheduled import scheduled_label, why_stopped, why_week_stopped
 
@@ -118,6 +120,7 @@ async def staff_tasks(
         *regrades,
         *await join_tasks(chat),
         *held,
+        *await _lms_tasks(chat),
     ]
     return [task for task in tasks if task.count]
 
@@ -202,6 +205,20 @@ async def _held_tasks(chat: Chat) -> list[Task]:
         line, reasons = sent_earlier.headline(found.total), sent_earlier.reasons(found.items)
         return [Task(found.total, line, sent_earlier.list_button(), reasons)]
     return []
+
+
+async def _lms_tasks(chat: Chat) -> list[Task]:
+    if not chat.roles & INSTRUCTORS or (exchange := await chat.lms.get_first(LtiExchange)) is None:
+        return []
+    opener = exchange_button()
+    tasks = [
+        Task(each.count, not_arrived(each.count), opener, str(each.reason)) for each in exchange.failures
+    ]
+    if exchange.grades is None:
+        tasks.append(Task(1, _("Choose which grades the LMS gets"), opener))
+    if problem := exchange.roster_problem:
+        tasks.append(Task(1, _("The roster may differ from the LMS"), opener, str(problem)))
+    return tasks
 
 
 async def regrade_tasks(chat: Chat, assignment_id: str = "") -> list[Task]:

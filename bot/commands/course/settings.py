@@ -8,7 +8,7 @@ from bot.arguments.letter_scales import exact_percent
 from bot.chat import Chat
 from bot.client import GradeGroup
 from bot.commands.chat.model_consent import switch_buttons
-from bot.commands.course import details, lms, router
+from bot.commands.course import details, lms, lms_grades, router
 from bot.commands.course.terms import CURRENT, latest_term_name, past_term_named, term_label
 from bot.commands.routing import menu_button
 from bot.core.blocks import Listing, Row
@@ -29,6 +29,7 @@ from bot.settings.groups import SettingGroup
 
 class CourseArgs(details.DetailArgs, lms.LmsArgs):
     group: str | None
+    lmsgrades: str | None
 
 
 async def _present(chat: Chat, values: CourseArgs) -> Present | None:
@@ -54,6 +55,7 @@ async def _preview(chat: Chat, values: CourseArgs) -> Reply | None:
     details.ZONE,
     lms.STEP,
     *lms.FIELDS,
+    lms_grades.CHOICE,
     CHANGE,
     present=_present,
     confirm=Confirmation(
@@ -66,6 +68,8 @@ async def course_settings(chat: Chat, values: CourseArgs) -> Reply:
     """A button for each setting would fill a phone's screen, so the first card has one for each group."""
     if lms.is_meant(values):
         return await lms.run(chat, values)
+    if word := values["lmsgrades"]:
+        return await lms_grades.run(chat, word)
     if details.is_change(values):
         return await details.change_details(chat, values)
     lists = await setting_lists(chat)
@@ -90,7 +94,7 @@ async def setting_lists(chat: Chat) -> dict[str, Listing]:
         if group is CONTACT:
             rows = [*_detail_rows(chat), await _term_row(chat), *rows, *await lms.rows(chat)]
         if group is LETTERS:
-            rows = [*await _total_rows(chat), *rows]
+            rows = [*await _total_rows(chat), *rows, *await lms_grades.rows(chat)]
         if rows:
             lists[group.command] = Listing(rows, str(group.heading))
     return lists

@@ -1,6 +1,14 @@
 """The connection to the university's LMS, which LTI calls the platform."""
 
-from peewee import BigIntegerField, BlobField, BooleanField, ForeignKeyField, IntegerField, TextField
+from peewee import (
+    BigIntegerField,
+    BlobField,
+    BooleanField,
+    CompositeKey,
+    ForeignKeyField,
+    IntegerField,
+    TextField,
+)
 
 from storage.state.connection import BaseModel
 from storage.state.models.people import User
@@ -69,10 +77,53 @@ class LtiAccount(BaseModel):
     """Only a session of the user has linked it, and no identifier."""
     is_revoked = BooleanField(default=False)
     """Grades are still sent, but the next launch must prove again whose account it is."""
+    listed_in = BigIntegerField(default=0)
+    """The number of the LtiCourse whose members have last included the user."""
+    is_dropped = BooleanField(default=False)
+    """The user was disabled because the platform no longer listed them."""
 
     class Meta:
         since = 15
         personal = Owned("user", Fate.DELETED)
+
+
+class LtiExchange(BaseModel):
+    """The state of the exchange with a term's course."""
+
+    past_term = IntegerField(primary_key=True)
+    grades = IntegerField(default=0)
+    """lms.v1.LtiGrades."""
+    timestamp_ms = BigIntegerField(default=0)
+    """Scores are sent with this time. It rises with each change of them."""
+    grades_problem = impersonal(BlobField(default=b""))
+    """This and the next column have a serialized lms.v1.Text, or are empty."""
+    roster_problem = impersonal(BlobField(default=b""))
+
+    class Meta:
+        since = 15
+
+
+class LtiScore(BaseModel):
+    """What a cell of the platform's gradebook should have. It is stored before it is sent."""
+
+    past_term = IntegerField()
+    resource_id = impersonal(TextField())
+    """The id of the assignment, or "total"."""
+    student = ForeignKeyField(User, column_name="student")
+    student_id: str
+    score = BigIntegerField()
+    maximum = BigIntegerField()
+    """Both are in hundredths. With a maximum of 0, the cell is cleared."""
+    is_excused = BooleanField()
+    receipt = impersonal(TextField())
+    """A digest of the column and the subject for which the platform has accepted it. Empty until then."""
+    refusal = IntegerField()
+    """The HTTP status with which the platform has last refused it, or 0."""
+
+    class Meta:
+        since = 15
+        personal = Owned("student", Fate.DELETED)
+        primary_key = CompositeKey("past_term", "resource_id", "student")
 
 
 class LtiKey(BaseModel):
