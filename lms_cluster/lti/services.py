@@ -15,6 +15,7 @@ from joserfc import jwt
 from lms_cluster.errors import translatable
 from lms_cluster.lti.claims import SPEC, member_in
 from lms_cluster.lti.tool_key import ToolKey
+from lms_cluster.openid.provider import is_token
 from lms_cluster.outside_http import NoResponse, OutsideClient, Response
 from protos import lms_pb2 as lms
 from protos.command_pb2 import LtiMember, LtiScore
@@ -181,7 +182,7 @@ async def _access_token(http: OutsideClient, url: str, form: dict[str, str]) -> 
     except NoResponse as error:
         raise Failure("LTI_NO_REPLY", details=str(error)) from None
     match response.content:
-        case {"access_token": str(token)} if token.isascii() and token.isprintable():
+        case {"access_token": str(token)} if is_token(token):
             return token
     is_refusal = response.status in (HTTPStatus.BAD_REQUEST, HTTPStatus.UNAUTHORIZED)
     raise Failure("LTI_NO_TOKEN" if is_refusal else "LTI_REFUSED", status=response.status)

@@ -93,8 +93,9 @@ async def setting_lists(chat: Chat) -> dict[str, Listing]:
         rows = await _declared_rows(chat, group)
         if group is CONTACT:
             rows = [*_detail_rows(chat), await _term_row(chat), *rows, *await lms.rows(chat)]
+            rows += await lms_grades.rows(chat)
         if group is LETTERS:
-            rows = [*await _total_rows(chat), *rows, *await lms_grades.rows(chat)]
+            rows = [*await _total_rows(chat), *rows]
         if rows:
             lists[group.command] = Listing(rows, str(group.heading))
     return lists
