@@ -314,6 +314,11 @@ def _lms(course: LocalCourse) -> None:
     course.send(ADMINISTRATOR, connect_lti_course=lms.NewLtiCourse(number=offer.index))
     launch.member.subject, launch.member.role, launch.token_sha256 = "2", lms.ROLE_ASSISTANT, digest("launch")
     course.send(CLUSTER, "a new member", launch_by_lti=launch)
+    course.send(INSTRUCTOR, choose_lti_grades=lms.NewLtiGrades(grades=lms.LTI_GRADES_TOTAL))
+    member = log.LtiMember(subject="3", role=lms.ROLE_ASSISTANT, display_name="A Listed Member")
+    course.send(CLUSTER, follow_lti_roster=log.FollowLtiRoster(course=offer.index, members=[member]))
+    score = log.LtiScore(resource_id="total", student=INSTRUCTOR, score=1, maximum=2)
+    course.send(CLUSTER, update_lti_scores=log.UpdateLtiScores(course=offer.index, scores=[score]))
 
 
 def _assignments(course: LocalCourse, size: Size) -> None:

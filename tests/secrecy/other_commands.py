@@ -39,6 +39,8 @@ NOT_PLAYED = ("revoke_secrets", "change_papers", "match_paper")
 NOT_PLAYED += ("allow_lti_registration", "register_lti_platform", "connect_lti_platform", "disconnect_lti")
 NOT_PLAYED += ("launch_by_lti", "connect_lti_course", "store_lti_key")
 """These need one another in a fixed order. test_lti_launches.py checks who reads their texts."""
+NOT_PLAYED += ("choose_lti_grades", "follow_lti_roster", "update_lti_scores")
+"""These need a connected course. test_lti_exchange.py checks who reads their results."""
 _LETTERS = {
     "assignment_id": "A",
     "material_id": "M",

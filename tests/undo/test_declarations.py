@@ -29,7 +29,7 @@ CORRECTABLE = """
     schedule_announcement schedule_material set_autograder set_calendar_feed set_explanations
     set_invitation set_mail set_password set_push_subscription set_region set_register set_teams
     start_thread start_trial take_attendance undo
-    allow_lti_registration connect_lti_course connect_lti_platform disconnect_lti
+    allow_lti_registration choose_lti_grades connect_lti_course connect_lti_platform disconnect_lti
 """
 FINAL = """
     accept_sent_time add_time allow_attempt allow_reconnection change_comment change_papers change_poll

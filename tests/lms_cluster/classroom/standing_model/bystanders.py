@@ -207,7 +207,11 @@ def _accounts(run: Run) -> Iterator[Example]:
     yield "", "store_lti_key", {"secret_id": "1", "encrypted": b"key"}
     launch = {"issuer": platform["issuer"], "client_id": "tool", "session_sha256": token("root")}
     yield "", "launch_by_lti", launch | {"member": {"subject": "1", "role": lms.ROLE_INSTRUCTOR}}
-    yield "root", "connect_lti_course", {"number": len(run.course.log)}
+    number = len(run.course.log)
+    yield "root", "connect_lti_course", {"number": number}
+    yield "grace", "choose_lti_grades", {"grades": lms.LTI_GRADES_TOTAL}
+    yield "", "follow_lti_roster", {"course": number}
+    yield "", "update_lti_scores", {"course": number, "scores": [{"resource_id": "total", "student": "ann"}]}
     yield "ann", "create_own_link", {"code_sha256": token("own link"), "lifetime_ms": HOUR}
     yield "grace", "link_group", {"title": "The class", "token_sha256": token("group")}
     yield "root", "change_staff", {"username": "alan", "role": lms.ROLE_ASSISTANT}
