@@ -115,7 +115,9 @@ TEXTS: Mapping[str, str] = {
         "The LMS refuses them (HTTP {status}). Check that the students are in its course, and that the "
         "column is published and not locked."
     ),
-    "LTI_NOT_LINKED": "The students are not linked yet. They can sign in here, then open the link in the LMS.",
+    "LTI_NOT_LINKED": (
+        "The students are not linked yet. They can sign in here, then open the link in the LMS."
+    ),
     "LTI_UNMATCHED": (
         "Members of the LMS who are not linked to an account: {count}. They can sign in here, then open the "
         "link there."

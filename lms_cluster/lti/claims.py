@@ -43,10 +43,14 @@ def member_in(claims: Claims, subject: object, roles: object, sourced_id: object
 
 def _role_in(roles: list[object]) -> lms.Role.ValueType:
     """Only roles in the course count, and not those in the institution. They may have their short names."""
-    for name, role in _ROLES.items():
-        if (_MEMBERSHIP + name in roles or name.removeprefix("#") in roles) and _TEST_USER not in roles:
-            return role
-    return lms.ROLE_UNSPECIFIED
+    own = [
+        role
+        for name, role in _ROLES.items()
+        if _MEMBERSHIP + name in roles or name.removeprefix("#") in roles
+    ]
+    if own == [lms.ROLE_ASSISTANT, lms.ROLE_STUDENT]:  # in Open edX, a student who moderates the forum
+        own.pop(0)
+    return own[0] if own and _TEST_USER not in roles else lms.ROLE_UNSPECIFIED
 
 
 def launch_in(claims: Claims, platform: lms.LtiPlatform) -> LtiLaunch:

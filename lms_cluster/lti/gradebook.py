@@ -30,7 +30,7 @@ class Outbox(NamedTuple):
 def read_outbox(past_term: int) -> Outbox:
     subjects = dict(tuples(LtiAccount.select(LtiAccount.user, LtiAccount.subject)))
     scores = [each for each in stored_scores(past_term) if each.student in subjects]
-    columns = {TOTAL: Column("Course total", 100.0)}
+    columns = {TOTAL: Column("Homeroom total", 100.0)}
     for id_, row in assignments_by_id(past_term).items():
         columns[id_] = Column(row.title, (row.maximum or POINT) / 100)
     used = {each.resource_id for each in scores if each.maximum or each.is_excused}

@@ -187,7 +187,7 @@ async def test_grades_follow_and_then_the_cluster_is_idle(campus, platform, capl
     await platform.delete_columns()
     await campus.has_gradebook(Essay={"scarla": 16, "semeka": 20})
     await campus.post(lti_grades={"grades": lms.LTI_GRADES_TOTAL})
-    await campus.has_gradebook(**{"Essay": {}, "Course total": {"scarla": 80, "semeka": 100}})
+    await campus.has_gradebook(**{"Essay": {}, "Homeroom total": {"scarla": 80, "semeka": 100}})
     await campus.shows()
 
     await campus.is_asked_again("lti-ags")

@@ -184,6 +184,7 @@ async def test_the_private_key_is_neither_published_nor_stored_in_the_clear(camp
             [f"{ROLE}membership#Instructor", f"{ROLE}membership/Instructor#TeachingAssistant"],
             lms.ROLE_ASSISTANT,
         ),
+        ([f"{ROLE}membership#Learner", f"{ROLE}membership/Instructor#TeachingAssistant"], lms.ROLE_STUDENT),
         (["Instructor"], lms.ROLE_INSTRUCTOR),
         ([f"{ROLE}membership#Mentor", f"{ROLE}system/person#Administrator"], lms.ROLE_UNSPECIFIED),
         (["Learner", "http://purl.imsglobal.org/vocab/lti/system/person#TestUser"], lms.ROLE_UNSPECIFIED),

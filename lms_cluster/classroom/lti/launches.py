@@ -2,6 +2,7 @@
 
 from typing import Final
 
+from lms_cluster.classroom.class_list.dropped import drop_students
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.lti.connection import connected_course
 from lms_cluster.classroom.lti.members import (
@@ -12,7 +13,7 @@ from lms_cluster.classroom.lti.members import (
     store_links,
 )
 from lms_cluster.classroom.operations import command
-from lms_cluster.classroom.people.accounts import open_session
+from lms_cluster.classroom.people.accounts import is_in_class, open_session
 from lms_cluster.classroom.people.authentications import require_recent_sign_in
 from lms_cluster.classroom.permissions import CLUSTER
 from lms_cluster.classroom.rules_versions import LTI_VERSION
@@ -22,6 +23,7 @@ from protos.command_pb2 import LtiLaunch, LtiMember
 from storage.state.models.invitations import JoinRequest
 from storage.state.models.lti import LtiAccount, LtiCourse, LtiPlatform
 from storage.state.models.people import Session, User
+from storage.state.sets import values
 
 _SERVICES: Final = ("members_url", "line_items_url", "grade_scopes")
 """Fields of LtiLaunch, and columns of LtiCourse."""
@@ -89,6 +91,8 @@ def _account_of(data: LtiLaunch, visitor: User | None, context: ApplyContext) ->
     member = data.member
     if not member.role:
         raise lms_error("LTI_NO_ROLE")
+    if member.role != lms.ROLE_STUDENT:
+        _leave_class(member, context)
     if not link_members([member], context, is_whole_course=False):
         _link_visitor(data, visitor, context)
     account: LtiAccount = LtiAccount.get_by_id(member.subject)
@@ -99,6 +103,15 @@ def _account_of(data: LtiLaunch, visitor: User | None, context: ApplyContext) ->
             raise lms_error("LTI_ACCOUNT_UNPROVED")
         LtiAccount.update(is_revoked=False).where(LtiAccount.subject == member.subject).execute()
     return account.user
+
+
+def _leave_class(member: LtiMember, context: ApplyContext) -> None:
+    """Unlinks the student account of somebody who comes as staff. Besides students who became assistants,
+    these are Moodle's non-editing teachers, whom its list of members calls learners."""
+    linked = User.select(User.username).join(LtiAccount).where(LtiAccount.subject == member.subject)
+    students = values(linked.where(User.role == lms.ROLE_STUDENT))
+    drop_students(values(linked.where(is_in_class())), context)
+    LtiAccount.delete().where(LtiAccount.user.in_(students)).execute()
 
 
 def _has_both_identifiers(member: LtiMember, user: User) -> bool:

@@ -145,6 +145,16 @@ def test_who_drops_is_disabled_and_returns_with_their_work(course, lti):
     assert course.ids("carla", lms.KIND_SUBMISSION) == [work]
 
 
+def test_who_is_listed_as_a_student_and_comes_as_staff_gets_a_staff_account(course, lti):
+    lti.follow(*CLASS)
+    member = {"subject": "s0", "role": lms.ROLE_INSTRUCTOR, "display_name": "Carla", "email": CLASS[0].email}
+    launch = PLATFORM | {"member": member, "token_sha256": token("launched"), "context_id": "c"}
+    course.accepted("", launch_by_lti=launch)
+    assert lti.follow(*CLASS) == ""
+    (account,) = course.get("launched", lms.KIND_ACCOUNT).items
+    assert (account.user.role, lti.disabled()) == (lms.ROLE_INSTRUCTOR, {"carla"})
+
+
 def test_the_decisions_of_an_administrator_stay(course, lti):
     lti.follow(*CLASS)
     course.accepted("root", set_disabled={"username": "dmitri", "disabled": True})
