@@ -84,10 +84,10 @@ def present(values: LmsArgs) -> Present | None:
     return None if values["lms"] else Present({each.name: "" for each in FIELDS})
 
 
-def preview(values: LmsArgs) -> Reply | None:
-    return (
-        card(_("Disconnect?"), _("All accounts and grades stay.")) if values["lms"] == "disconnect" else None
-    )
+def preview(chat: Chat, values: LmsArgs) -> Reply | None:
+    if values["lms"] != "disconnect" or not chat.roles & ADMINISTRATORS:
+        return None
+    return card(_("Disconnect?"), _("All accounts and grades stay."))
 
 
 async def run(chat: Chat, values: LmsArgs) -> Reply:

@@ -48,7 +48,7 @@ def _offered_course(username: str) -> LtiCourse | None:
 )
 def find_connection(search: Search) -> list[lms.Item]:
     course, offered = (
-        row and lms.LtiCourse(number=row.number, title=row.title)
+        lms.LtiCourse(number=row.number, title=row.title) if row else None
         for row in (connected_course(), _offered_course(search.principal.username))
     )
     connection = lms.LtiConnection(platform=connected_platform(), course=course, offered=offered)

@@ -36,6 +36,7 @@ def launch(data: LtiLaunch, context: ApplyContext) -> lms.PostResponse:
         raise lms_error("LTI_NOT_CONNECTED")
     course, member = connected_course(), data.member
     visitor = User.select().join(Session).where(Session.token_sha256 == data.session_sha256).first()
+    user: User | None
     if course and (course.deployment_id, course.context_id) == (data.deployment_id, data.context_id):
         user = _account_of(data, visitor, context)
         if member.role == lms.ROLE_INSTRUCTOR:
