@@ -84,9 +84,10 @@ def present(values: LmsArgs) -> Present | None:
     return None if values["lms"] else Present({each.name: "" for each in FIELDS})
 
 
-def preview(chat: Chat, values: LmsArgs) -> Reply | None:
+async def preview(chat: Chat, values: LmsArgs) -> Reply | None:
     if values["lms"] != "disconnect" or not chat.roles & ADMINISTRATORS:
         return None
+    await chat.lms.previewing.post(chat.request_id, NewLtiDisconnection())
     return card(_("Disconnect?"), _("All accounts and grades stay."))
 
 

@@ -37,7 +37,7 @@ async def _present(chat: Chat, values: CourseArgs) -> Present | None:
 
 
 async def _preview(chat: Chat, values: CourseArgs) -> Reply | None:
-    return lms.preview(chat, values) if lms.is_meant(values) else await details.preview_details(chat, values)
+    return await (lms.preview if lms.is_meant(values) else details.preview_details)(chat, values)
 
 
 @router.command(
