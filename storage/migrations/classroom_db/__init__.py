@@ -114,5 +114,5 @@ SCHEMA: Final = Schema(
     first_version=FIRST_SCHEMA_VERSION,
     create=create_version_6,
     migrations=(migrate_to_7, *(partial(_migrate, version) for version in range(8, _NEWEST + 1))),
-    digest="b6993cd423cd97e4f0aaa84bd793dc3406cb1d5d6c154857711b4f11ea388dfe",
+    digest="871404fde16444052274aa5413d29463a76e3d355fad6a290dc4f8cc7ca92887",
 )
