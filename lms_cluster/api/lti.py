@@ -68,7 +68,7 @@ class LtiCalls:
         ):
             raise lms_error("LTI_NOT_CONNECTED")
         attempt = Attempt(request.secret, begun_ms=self._reader.now_ms())
-        parameters = {
+        parameters: dict[str, str] = {
             "scope": "openid",
             "response_type": "id_token",
             "response_mode": "form_post",
@@ -77,8 +77,8 @@ class LtiCalls:
             "redirect_uri": request.web_url,
             "state": attempt.state,
             "nonce": attempt.nonce,
-            **{name: login[name] for name in ("login_hint", "lti_message_hint") if name in login},
         }
+        parameters |= {name: login[name] for name in ("login_hint", "lti_message_hint") if name in login}
         return lms.BeginLtiLaunchResponse(url=with_query(platform.authorization_url, parameters))
 
     async def finish(

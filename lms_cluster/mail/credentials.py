@@ -50,7 +50,7 @@ async def _new_token(oauth: MailOAuth, client_secret: str, seconds: float) -> tu
     }
     client = OutsideClient(oauth.token_url, seconds)
     try:
-        status, content, _sent_at = await client.json("POST", oauth.token_url, data=form)
+        status, content, *_ = await client.json("POST", oauth.token_url, data=form)
     except NoResponse as error:
         raise ServerProblem("MAIL_NO_TOKEN", details=str(error)) from None
     finally:
