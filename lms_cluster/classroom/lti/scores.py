@@ -7,12 +7,13 @@ newer.
 """
 
 from collections.abc import Iterator, Mapping
+from fractions import Fraction
 from typing import Final
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.gradebook.course_total import Result
-from lms_cluster.classroom.gradebook.group_shares import FULL
+from lms_cluster.classroom.gradebook.group_shares import FULL, rounded
 from lms_cluster.classroom.gradebook.statistics import results_of
 from lms_cluster.classroom.gradebook.totals import Totals
 from lms_cluster.classroom.lti.exchange import change_exchange, exchange_of, stored_text
@@ -82,7 +83,7 @@ def _percent(totals: Totals, student: str, results: Mapping[int, Result]) -> int
         return total.percent_hundredths if total.HasField("percent_hundredths") else None
     counted = [each for each in results.values() if not each.excused]
     maximum = sum(each.maximum for each in counted)
-    return round(FULL * sum(each.score for each in counted) / maximum) if maximum else None
+    return rounded(Fraction(FULL * sum(each.score for each in counted), maximum)) if maximum else None
 
 
 @command(

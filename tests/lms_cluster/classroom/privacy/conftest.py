@@ -74,6 +74,8 @@ def _enroll(course: Course) -> None:
     member = {"subject": "zqxsubject", "role": lms.ROLE_STUDENT, "sourced_id": "zqxnumber7"}
     sessions = {"session_sha256": token(HER), "token_sha256": token(HER)}
     course.accepted("", launch_by_lti={"member": member, **launch, **sessions})
+    score = {"resource_id": "total", "student": HER, "score": 1, "maximum": 2}
+    course.accepted("", update_lti_scores={"course": offer.index, "scores": [score]})
     course.accepted("", switch_mail={"on": True})
     for each in (HER, "cleo"):
         course.accepted("", request_mail_link={"username": each})
