@@ -52,6 +52,7 @@ def send_everyday(course: LocalCourse, size: Size) -> None:
     _threads(course, size)
     _ratings(course, size)
     _polls(course, size)
+    _lms(course)  # last, because its new assistants would get a share of the grading
 
 
 def _ratings(course: LocalCourse, size: Size) -> None:
@@ -297,7 +298,6 @@ def _joining(course: LocalCourse, size: Size) -> None:
     course.send(INSTRUCTOR, connect_provider=log.ConnectProvider(identity=identity))
     course.send(ADMINISTRATOR, allow_reconnection=lms.NewReconnection())
     course.send(INSTRUCTOR, create_own_link=log.CreateOwnLink(code_sha256=token, lifetime_ms=1))
-    _lms(course)
 
 
 def _lms(course: LocalCourse) -> None:
