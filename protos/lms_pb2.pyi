@@ -1553,6 +1553,7 @@ class Filter(_message.Message):
     WITHOUT_WORK_FIELD_NUMBER: _builtins.int
     WITH_ZEROS_FIELD_NUMBER: _builtins.int
     WITH_ENDED_FIELD_NUMBER: _builtins.int
+    ONLY_RELEASED_FIELD_NUMBER: _builtins.int
     WITHOUT_COUNTS_FIELD_NUMBER: _builtins.int
     STATE_OF_FIELD_NUMBER: _builtins.int
     LACKS_ZEROS_FIELD_NUMBER: _builtins.int
@@ -1603,6 +1604,8 @@ class Filter(_message.Message):
     """With without_work: also those who have handed in nothing and got 0 points, whose work is still missing."""
     with_ended: _builtins.bool
     """For grades: also the zeros for missing work that have ended."""
+    only_released: _builtins.bool
+    """For grades: the newest released versions, which the students see."""
     without_counts: _builtins.bool
     """Assignments without the numbers of the class's submissions and grades, which take time to count."""
     state_of: _builtins.str
@@ -1679,6 +1682,7 @@ class Filter(_message.Message):
         without_work: _builtins.str = ...,
         with_zeros: _builtins.bool = ...,
         with_ended: _builtins.bool = ...,
+        only_released: _builtins.bool = ...,
         without_counts: _builtins.bool = ...,
         state_of: _builtins.str = ...,
         lacks_zeros: _builtins.bool = ...,
@@ -1702,7 +1706,7 @@ class Filter(_message.Message):
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["grid", b"grid", "proposal", b"proposal", "selection", b"selection", "since", b"since", "total_question", b"total_question"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "comment_id", b"comment_id", "enabled_role", b"enabled_role", "grid", b"grid", "lacks_zeros", b"lacks_zeros", "lost_time", b"lost_time", "not_arrived", b"not_arrived", "not_counting", b"not_counting", "object", b"object", "operator", b"operator", "own_share", b"own_share", "past_term", b"past_term", "pending", b"pending", "people", b"people", "person", b"person", "proposal", b"proposal", "refused_mail", b"refused_mail", "sections", b"sections", "selection", b"selection", "sent_earlier", b"sent_earlier", "similar", b"similar", "since", b"since", "state_of", b"state_of", "student", b"student", "subject_id", b"subject_id", "task", b"task", "threads", b"threads", "total_question", b"total_question", "unused_link", b"unused_link", "with_ended", b"with_ended", "with_left", b"with_left", "with_zeros", b"with_zeros", "without_counts", b"without_counts", "without_team", b"without_team", "without_work", b"without_work", "words", b"words"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "comment_id", b"comment_id", "enabled_role", b"enabled_role", "grid", b"grid", "lacks_zeros", b"lacks_zeros", "lost_time", b"lost_time", "not_arrived", b"not_arrived", "not_counting", b"not_counting", "object", b"object", "only_released", b"only_released", "operator", b"operator", "own_share", b"own_share", "past_term", b"past_term", "pending", b"pending", "people", b"people", "person", b"person", "proposal", b"proposal", "refused_mail", b"refused_mail", "sections", b"sections", "selection", b"selection", "sent_earlier", b"sent_earlier", "similar", b"similar", "since", b"since", "state_of", b"state_of", "student", b"student", "subject_id", b"subject_id", "task", b"task", "threads", b"threads", "total_question", b"total_question", "unused_link", b"unused_link", "with_ended", b"with_ended", "with_left", b"with_left", "with_zeros", b"with_zeros", "without_counts", b"without_counts", "without_team", b"without_team", "without_work", b"without_work", "words", b"words"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

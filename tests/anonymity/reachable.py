@@ -88,6 +88,7 @@ def _filters(course: Course, kind: int) -> list[Filter]:
         "with_zeros": [True],
         "with_left": [True],
         "with_ended": [True],
+        "only_released": [True],
         "refused_mail": [True],
         "people": [["ann"], ["bob", "cid"]],
         "sections": [["Lab"]],

@@ -88,6 +88,7 @@ class Filter(TypedDict, total=False):
     without_work: str
     with_zeros: bool
     with_ended: bool
+    only_released: bool
     without_counts: bool
     state_of: str
     lacks_zeros: bool

@@ -1,8 +1,9 @@
 """The replies of /gradebook with the file for Canvas, Moodle or the registrar."""
 
+from bot.chat import Chat
 from bot.content.tables import campus_files, csv_files, workbooks
 from bot.content.tables.campus_files import MOODLE_POINTS_MAX, TOTAL
-from bot.content.tables.gradebook import Gradebook
+from bot.content.tables.gradebook import Gradebook, read_released, with_point_totals
 from bot.core.i18n import _, unless_zero
 from bot.core.messages import OutgoingFile, Reply
 from bot.replies import button, card
@@ -10,11 +11,13 @@ from bot.replies import button, card
 CANVAS, MOODLE, REGISTRAR = "canvas", "moodle", "registrar"
 
 
-def export_for_campus(book: Gradebook, form: str, *, with_drafts: bool) -> Reply:
-    buttons = [button(_("Gradebook"), "gradebook")]
-    graded = campus_files.only_graded(book if with_drafts else campus_files.without_drafts(book))
+async def export_for_campus(chat: Chat, book: Gradebook, form: str, *, with_drafts: bool) -> Reply:
+    shown, has_weights = book if with_drafts else await read_released(chat, book), bool(book.totals)
+    if not has_weights:
+        book, shown = await with_point_totals(chat, book, shown)
+    buttons, graded = [button(_("Gradebook"), "gradebook")], campus_files.only_graded(shown)
     if form == REGISTRAR:
-        title, (file, notes) = _("Final grades for the registrar"), _for_registrar(book, with_drafts)
+        title, (file, notes) = _("Final grades for the registrar"), _for_registrar(book, shown)
     elif not graded.students:
         return card(_("There are no scores yet."), buttons=buttons)
     elif form == CANVAS:
@@ -23,7 +26,7 @@ def export_for_campus(book: Gradebook, form: str, *, with_drafts: bool) -> Reply
         title, (file, notes) = _("CSV file for Moodle"), _for_moodle(graded)
     if with_drafts:
         notes.insert(0, _("Scores include the late penalty. Draft grades are included."))
-    if not book.totals:
+    if not has_weights:
         notes.append(_("The course has no weights, so the total is the percentage of all graded work."))
     return card(title, *notes, buttons=buttons, files=[file])
 
@@ -59,9 +62,9 @@ def _cleared(rows: list[list[str]], book: Gradebook, system: str) -> list[str]:
     return [_("Some cells are empty. The import clears a grade that {system} has there.", system=system)]
 
 
-def _for_registrar(book: Gradebook, with_drafts: bool) -> tuple[OutgoingFile, list[str]]:
+def _for_registrar(book: Gradebook, released: Gradebook) -> tuple[OutgoingFile, list[str]]:
     """A workbook, because Excel would take the zeros off the student numbers of a CSV file."""
-    rows = campus_files.registrar_table(book, with_drafts=with_drafts)
+    rows = campus_files.registrar_table(book, released)
     waiting = sum(not grade and (book.has_letters or percent is None) for *_person, percent, grade in rows)
     notes = [
         *unless_zero(

@@ -118,7 +118,7 @@ async def show_gradebook(chat: Chat, values: GradebookArgs) -> Reply:
             return _whether_drafts(form, drafts, assignments_with_drafts(book))
         with_drafts = True
     if is_for_campus:
-        reply = export_for_campus(book, form, with_drafts=bool(with_drafts))
+        reply = await export_for_campus(chat, book, form, with_drafts=bool(with_drafts))
     else:
         reply = await _for_staff(chat, book, form, wants_minimums=values["minimums"])
     return await with_open_work(chat, reply, assignments_with_drafts(book))

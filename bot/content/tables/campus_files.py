@@ -14,11 +14,6 @@ MOODLE_POINTS_MAX = 100
 """The limit of Moodle's grade items, unless its administrator has allowed more."""
 
 
-def without_drafts(book: Gradebook) -> Gradebook:
-    grades = {place: grade for place, grade in book.grades.items() if grade.released}
-    return replace(book, grades=grades, totals=book.released_totals)
-
-
 def only_graded(book: Gradebook) -> Gradebook:
     """Leaves out the rows and columns without a grade, because an empty cell clears a grade in the import."""
     students = [
@@ -56,12 +51,11 @@ def moodle_table(book: Gradebook) -> list[list[str]]:
     return [list(row) for row in zip(*columns, strict=True)]
 
 
-def registrar_table(book: Gradebook, *, with_drafts: bool) -> list[list[str | float | None]]:
+def registrar_table(book: Gradebook, released: Gradebook) -> list[list[str | float | None]]:
     """A result is final, so it is left out while work is undecided, or if a release would change it."""
     rows: list[list[str | float | None]] = [
         [_("Student number"), _("Name"), _("Total (%)"), _("Final grade")]
     ]
-    released = book if with_drafts else without_drafts(book)
     for student in book.students:
         coming, known = _result(book, student.username), _result(released, student.username)
         percent, grade = (new if new == old else "" for new, old in zip(coming, known, strict=True))
@@ -77,9 +71,7 @@ def _result(book: Gradebook, student: str) -> tuple[str, str]:
 
 
 def _percent(book: Gradebook, student: str) -> str:
-    """Without weights, it is the share of the points for graded work."""
-    if total := book.totals.get(student):
-        is_missing = total.percent_hundredths is None or total.lacks_work
-        return "" if is_missing else plain_points(total.percent_hundredths or 0)
-    score, maximum = book.total_hundredths(student)
-    return plain_points((20_000 * score + maximum) // (2 * maximum)) if maximum else ""
+    total = book.totals.get(student)
+    if total is None or total.percent_hundredths is None or total.lacks_work:
+        return ""
+    return plain_points(total.percent_hundredths)

@@ -15,6 +15,7 @@ from bot.client import (
     Progress,
     Selection,
     StudentList,
+    StudentRow,
     User,
 )
 from bot.core import phrases
@@ -43,8 +44,6 @@ class Gradebook:
     """Disabled students by user name. They can still be in exported files."""
     totals: Mapping[str, CourseTotal] = field(default_factory=dict)
     """The course totals with drafts, by username. Empty if the course total is not defined."""
-    released_totals: Mapping[str, CourseTotal] = field(default_factory=dict)
-    """The totals that the students see. Only after `read_gradebook`."""
     minimums: Mapping[str, tuple[str, str]] = field(default_factory=dict)
     """The worst state and what is still needed, by username. Only after `with_minimums`."""
     has_scale: bool = False
@@ -97,13 +96,32 @@ async def read_gradebook(chat: Chat) -> Gradebook:
     book = without_withdrawn(with_grades(book, await chat.lms.get_all(Grade)))
     progress = await chat.lms.get_all(Progress)
     totals = {each.student: each.draft_total for each in progress if each.draft_total is not None}
-    released = {each.student: each.total for each in progress if each.total is not None}
-    book = replace(book, totals=totals, released_totals=released)
+    book = replace(book, totals=totals)
     if not any(total.undecided for total in totals.values()):
         return book
     rules = await chat.lms.get_only(CourseRules)
     has_scale = bool(rules.letters.letters or rules.number_grades)
     return replace(book, has_scale=has_scale, has_undecided_work=True)
+
+
+async def read_released(chat: Chat, book: Gradebook) -> Gradebook:
+    """The same gradebook with the grades and totals that the students see."""
+    grades = await chat.lms.get_all(Grade, only_released=True)
+    progress = await chat.lms.get_all(Progress) if book.totals else ()
+    totals = {each.student: each.total for each in progress if each.total is not None}
+    return without_withdrawn(with_grades(replace(book, totals=totals), grades))
+
+
+async def with_point_totals(chat: Chat, *books: Gradebook) -> list[Gradebook]:
+    """For a course without weights: each total is the share of the points for graded work."""
+    rows = (await chat.lms.get_only(StudentList, selection=Selection())).rows
+    return [replace(book, totals={row.username: _point_total(book, row) for row in rows}) for book in books]
+
+
+def _point_total(book: Gradebook, row: StudentRow) -> CourseTotal:
+    score, maximum = book.total_hundredths(row.username)
+    percent = (20_000 * score + maximum) // (2 * maximum) if maximum else None
+    return CourseTotal(percent_hundredths=percent, undecided=row.undecided, lacks_work=row.lacks_work)
 
 
 async def with_minimums(chat: Chat, book: Gradebook) -> Gradebook:

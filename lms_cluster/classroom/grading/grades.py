@@ -144,7 +144,16 @@ def _add_other_graders(grades: Sequence[GradeVersion], details: Mapping[int, lms
     see_all=STAFF,
     see_own=STUDENT,
     action="see grades",
-    filters=["assignment_id", "comment_id", "people", "sections", "since", "student", "with_ended"],
+    filters=[
+        "assignment_id",
+        "comment_id",
+        "only_released",
+        "people",
+        "sections",
+        "since",
+        "student",
+        "with_ended",
+    ],
 )
 def find_grades(search: Search) -> list[lms.Item]:
     """Instructors see the newest version, students their newest released one. `since` compares the time of
@@ -159,7 +168,7 @@ def find_grades(search: Search) -> list[lms.Item]:
     assignments = rows_by_key(Assignment, numbers)
     names = shown_names([*(row.submission.student_id for row in rows), *(row.grader_id for row in rows)])
     of_best = [row.submission for row in rows if assignments[row.submission.assignment_id].best_attempt]
-    outdone = _outdone(of_best, released=search.own) if of_best else set()
+    outdone = _outdone(of_best, released=_wants_released(search)) if of_best else set()
     essays = visible_essay_attempts([row.submission for row in rows], search)
     rules = course_rules(0) if search.own else lms.CourseRules()
     starts = (
@@ -183,6 +192,10 @@ def find_grades(search: Search) -> list[lms.Item]:
     return items
 
 
+def _wants_released(search: Search) -> bool:
+    return search.own or search.filter.only_released
+
+
 def _matching(search: Search) -> ModelSelect[GradeVersion]:
     of_submission = (
         Submission.number,
@@ -192,11 +205,12 @@ def _matching(search: Search) -> ModelSelect[GradeVersion]:
         Submission.submitted_ms,
         Submission.arrived_ms,
     )
+    also_ended = search.keys is not None or search.filter.with_ended
     query = (
         GradeVersion.select(GradeVersion, *of_submission)
         .join(Submission)
         .join(Assignment)
-        .where(is_newest(released=search.own, also_ended=search.keys is not None or search.filter.with_ended))
+        .where(is_newest(released=_wants_released(search), also_ended=also_ended))
     )
     query = of_students(query, search)
     if search.filter.comment_id:

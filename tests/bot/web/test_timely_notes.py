@@ -236,15 +236,37 @@ async def test_staff_decide_about_points_that_repeat_a_reduced_score(room, comma
     assert await imported() == [scores[0] - 1, 1, scores[1] - 1]
 
 
-async def test_totals_for_other_systems_and_the_registrar_have_only_released_grades(room):
-    async def exported(form: str) -> tuple[str, list[list[str]]]:
-        reply = await grace.say(f"/gradebook {form}", blocks=True)
-        reply = reply if reply["files"] else await grace.press("Only released grades")
-        (file,) = reply["files"]
-        sent = OutgoingFile(file["name"], "", await grace.download(file))
-        (rows,) = tables(Reply(plain(""), files=(sent,)))
-        return text_of(reply), [[*row.values()] for row in rows]
+async def exported(grace, form: str) -> tuple[str, list[list[str]]]:
+    reply = await grace.say(f"/gradebook {form}", blocks=True)
+    reply = reply if reply["files"] else await grace.press("Only released grades")
+    (file,) = reply["files"]
+    sent = OutgoingFile(file["name"], "", await grace.download(file))
+    (rows,) = tables(Reply(plain(""), files=(sent,)))
+    return text_of(reply), [[*row.values()] for row in rows]
 
+
+async def test_a_draft_correction_clears_no_released_grade_in_another_system(room):
+    grace = await room.open("grace")
+    await confirm(grace, "/newassignment Exam 100 +1h paper=yes Room 1.")
+    await confirm(grace, "/importgrades", "Import", grades=b"username,A1\nada,77\nlinus,95\n")
+    await confirm(grace, "/release A1", "Release")
+    await confirm(grace, "/importgrades", "Import", grades=b"username,A1\nada,80\n")
+    assert [row[-2:] for row in (await exported(grace, "moodle"))[1]] == [["77", "77"], ["95", "95"]]
+
+
+async def test_without_weights_no_system_gets_a_total_that_leaves_out_missing_work(room):
+    grace = await room.open("grace")
+    for title in ("Exam", "Oral"):
+        await confirm(grace, f"/newassignment {title} 100 +1h paper=yes Room 1.")
+    await confirm(grace, "/importgrades", "Import", grades=b"username,A1,A2\nada,70,50\nlinus,95,\n")
+    for assignment in ("A1", "A2"):
+        await confirm(grace, f"/release {assignment}", "Release")
+    room.ahead_seconds = 2 * HOUR
+    assert [row[2] for row in (await exported(grace, "registrar"))[1]] == ["60", "", ""]
+    assert [row[-1] for row in (await exported(grace, "moodle"))[1]] == ["60", ""]
+
+
+async def test_totals_for_other_systems_and_the_registrar_have_only_released_grades(room):
     grace = await room.open("grace")
     for title in ("Exam", "Oral"):
         await confirm(grace, f"/newassignment {title} 100 +1h paper=yes Room 1.")
@@ -255,12 +277,12 @@ async def test_totals_for_other_systems_and_the_registrar_have_only_released_gra
     await confirm(grace, "/importgrades", "Import", grades=b"username,A2\nada,11\n")
     for is_hidden in (False, True):
         for form in ("canvas", "moodle"):
-            assert [row[-2:] for row in (await exported(form))[1][-2:]] == [["77", "77"], ["95", "95"]]
-        text, rows = await exported("registrar")
+            assert [row[-2:] for row in (await exported(grace, form))[1][-2:]] == [["77", "77"], ["95", "95"]]
+        text, rows = await exported(grace, "registrar")
         assert rows == [["", "Ada", "", ""], ["", "Edsger", "", ""], ["", "Linus", "95", "A"]]
         assert "2 students have no result yet" in text
         await confirm(grace, "/release A2", "Release")
-        assert (await exported("registrar"))[1][0] == ["", "Ada", "44", "F"]
+        assert (await exported(grace, "registrar"))[1][0] == ["", "Ada", "44", "F"]
         if not is_hidden:
             await confirm(grace, "/hidegrades A2", "Hide")
 

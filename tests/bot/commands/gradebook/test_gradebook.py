@@ -13,10 +13,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.client import User
-from bot.commands.gradebook.campus_exports import export_for_campus
+from bot.client import CourseTotal, User
 from bot.content.tables import csv_files
-from bot.content.tables.campus_files import canvas_table, moodle_table, only_graded
+from bot.content.tables.campus_files import canvas_table, moodle_table, only_graded, registrar_table
 from bot.content.tables.csv_files import ROWS_MAX, BadSheet
 from bot.content.tables.grade_columns import guess_columns, parse_grade_columns
 from bot.content.tables.grade_export import canvas_rows, long_rows, workbook_rows
@@ -37,6 +36,8 @@ from tests.bot.commands.gradebook.sample_book import (
 )
 
 pytestmark = pytest.mark.slow
+
+TOTALS = {"ada": CourseTotal(percent_hundredths=5125), "linus": CourseTotal(percent_hundredths=10_000)}
 
 
 def cells(content: bytes) -> list[list[str]]:
@@ -63,7 +64,7 @@ def test_canvas_gets_its_columns_and_scores_after_lateness() -> None:
 
 def test_moodle_gets_only_numbers_and_no_ids_with_gaps() -> None:
     grades = {**BOOK.grades, ("linus", "A2"): replace(graded(LINUS, "A2", 0), excused=True)}
-    content = csv_files.write(moodle_table(replace(BOOK, grades=grades)))
+    content = csv_files.write(moodle_table(replace(BOOK, grades=grades, totals={"ada": TOTALS["ada"]})))
     assert cells(content) == [
         ["Username", "Full name", "Work A1", "Work A2", "Homeroom total"],
         ["ada", "'=Ada", "13.5", "7", "51.25"],
@@ -73,8 +74,9 @@ def test_moodle_gets_only_numbers_and_no_ids_with_gaps() -> None:
 
 
 def test_the_registrar_gets_numbers_and_names_as_text() -> None:
-    (file,) = export_for_campus(BOOK, "registrar", with_drafts=True).files
-    *row, _grade = openpyxl.load_workbook(BytesIO(file.content)).active[2]
+    of = replace(BOOK, totals=TOTALS)
+    content = write_workbook("Gradebook", registrar_table(of, of))
+    *row, _grade = openpyxl.load_workbook(BytesIO(content)).active[2]
     assert [(cell.value, cell.data_type) for cell in row] == [("007", "s"), ("=Ada", "s"), (51.25, "n")]
 
 
@@ -93,7 +95,8 @@ def test_a_column_comes_back_beside_a_withdrawn_assignment_of_the_same_title() -
 
 
 def test_canvas_gets_every_score_and_the_total_but_no_column_without_a_grade() -> None:
-    rows = canvas_table(only_graded(replace(BOOK, assignments=(*BOOK.assignments, assignment("A3")))))
+    of = replace(BOOK, assignments=(*BOOK.assignments, assignment("A3")), totals=TOTALS)
+    rows = canvas_table(only_graded(of))
     assert [row[3:] for row in rows] == [
         ["SIS Login ID", "Section", "Work A1", "Work A2", "Homeroom total"],
         ["", "", "20", "20", "100"],
