@@ -1366,7 +1366,6 @@ class LtiLaunch(_message.Message):
     TITLE_FIELD_NUMBER: _builtins.int
     MEMBERS_URL_FIELD_NUMBER: _builtins.int
     LINE_ITEMS_URL_FIELD_NUMBER: _builtins.int
-    GRADE_SCOPES_FIELD_NUMBER: _builtins.int
     issuer: _builtins.str
     client_id: _builtins.str
     token_sha256: _builtins.bytes
@@ -1378,7 +1377,6 @@ class LtiLaunch(_message.Message):
     title: _builtins.str
     members_url: _builtins.str
     line_items_url: _builtins.str
-    grade_scopes: _builtins.str
     @_builtins.property
     def member(self) -> Global___LtiMember: ...
     def __init__(
@@ -1394,11 +1392,10 @@ class LtiLaunch(_message.Message):
         title: _builtins.str = ...,
         members_url: _builtins.str = ...,
         line_items_url: _builtins.str = ...,
-        grade_scopes: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["member", b"member"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["client_id", b"client_id", "context_id", b"context_id", "deployment_id", b"deployment_id", "grade_scopes", b"grade_scopes", "issuer", b"issuer", "line_items_url", b"line_items_url", "member", b"member", "members_url", b"members_url", "session_sha256", b"session_sha256", "title", b"title", "token_sha256", b"token_sha256"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["client_id", b"client_id", "context_id", b"context_id", "deployment_id", b"deployment_id", "issuer", b"issuer", "line_items_url", b"line_items_url", "member", b"member", "members_url", b"members_url", "session_sha256", b"session_sha256", "title", b"title", "token_sha256", b"token_sha256"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -115,6 +115,7 @@ TEXTS: Mapping[str, str] = {
         "The LMS refuses them (HTTP {status}). Check that the students are in its course, and that the "
         "column is published and not locked."
     ),
+    "LTI_NO_TOTAL": "The students have no total now. Grade or excuse their missing work, and release it.",
     "LTI_NOT_LINKED": (
         "The students are not linked yet. They can sign in here, then open the link in the LMS."
     ),

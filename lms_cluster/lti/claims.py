@@ -71,8 +71,6 @@ def launch_in(claims: Claims, platform: lms.LtiPlatform) -> LtiLaunch:
     for name, is_valid in valid.items():
         if not is_valid:
             raise ProviderError(f"the claim {name} of the launch is missing or wrong")
-    grades = _part(claims, "lti-ags/claim/endpoint")
-    scopes = scopes if isinstance(scopes := grades.get("scope"), list) else []
     return LtiLaunch(
         issuer=platform.issuer,
         client_id=platform.client_id,
@@ -83,8 +81,7 @@ def launch_in(claims: Claims, platform: lms.LtiPlatform) -> LtiLaunch:
         members_url=_url(
             _part(claims, "lti-nrps/claim/namesroleservice").get("context_memberships_url"), platform
         ),
-        line_items_url=_url(grades.get("lineitems"), platform),
-        grade_scopes=" ".join(map(line_in, scopes)),
+        line_items_url=_url(_part(claims, "lti-ags/claim/endpoint").get("lineitems"), platform),
     )
 
 

@@ -5,8 +5,8 @@ from collections.abc import Mapping, Sequence
 from hashlib import sha256
 from typing import NamedTuple
 
-from lms_cluster.classroom.lti.exchange import assignments_by_id, exchange_of
-from lms_cluster.classroom.lti.scores import POINT, TOTAL, stored_scores
+from lms_cluster.classroom.lti.exchange import TOTAL, assignments_by_id, exchange_of
+from lms_cluster.classroom.lti.scores import POINT, stored_scores
 from lms_cluster.lti.services import Column, Refused, Services
 from protos import lms_pb2 as lms
 from protos.command_pb2 import LtiScore

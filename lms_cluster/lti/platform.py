@@ -10,6 +10,7 @@ from urllib.parse import urlsplit
 from joserfc.jwk import Key
 
 from lms_cluster.lti.claims import SPEC
+from lms_cluster.lti.services import GRADE_SCOPES, MEMBER_SCOPES
 from lms_cluster.openid.attempt import ProviderError
 from lms_cluster.openid.claims import Claims, line_in
 from lms_cluster.openid.id_tokens import UnknownKey, signing_keys, verified_claims
@@ -20,7 +21,6 @@ from protos.rules.lti import KEYS_PATH, LOGIN_PATH
 from protos.shared.web_addresses import is_loopback, is_provider_url
 
 REQUEST_SECONDS: Final = 8.0
-SCOPES: Final = ("lti-ags/scope/lineitem", "lti-ags/scope/score", "lti-nrps/scope/contextmembership.readonly")
 _CANVAS: Final = "https://canvas.instructure.com/lti/"
 
 
@@ -91,7 +91,7 @@ def _registration(web_url: str, title: str) -> Json:
         "initiate_login_uri": web_url + LOGIN_PATH,
         "redirect_uris": [web_url],
         "jwks_uri": web_url + KEYS_PATH,
-        "scope": " ".join(SPEC + scope for scope in SCOPES),
+        "scope": f"{GRADE_SCOPES} {MEMBER_SCOPES}",
         f"{SPEC}lti-tool-configuration": {
             "domain": urlsplit(web_url).netloc,
             "target_link_uri": web_url,

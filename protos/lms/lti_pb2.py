@@ -27,7 +27,7 @@ from protos.lms import sessions_pb2 as protos_dot_lms_dot_sessions__pb2
 from protos.lms import texts_pb2 as protos_dot_lms_dot_texts__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x14protos/lms/lti.proto\x12\x06lms.v1\x1a\x18protos/lms/options.proto\x1a\x19protos/lms/sessions.proto\x1a\x16protos/lms/texts.proto\"\x98\x02\n\x0bLtiPlatform\x12\'\n\x06issuer\x18\x01 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x12*\n\tclient_id\x18\x02 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x12\x32\n\x11\x61uthorization_url\x18\x03 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x12*\n\ttoken_url\x18\x04 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x12)\n\x08keys_url\x18\x05 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x12)\n\x08\x61udience\x18\x06 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\"}\n\rLtiConnection\x12%\n\x08platform\x18\x01 \x01(\x0b\x32\x13.lms.v1.LtiPlatform\x12!\n\x06\x63ourse\x18\x02 \x01(\x0b\x32\x11.lms.v1.LtiCourse\x12\"\n\x07offered\x18\x03 \x01(\x0b\x32\x11.lms.v1.LtiCourse\"*\n\tLtiCourse\x12\x0e\n\x06number\x18\x01 \x01(\x04\x12\r\n\x05title\x18\x02 \x01(\t\")\n\x12NewLtiRegistration\x12\x13\n\x0b\x63ode_sha256\x18\x01 \x01(\t\"7\n\x0eNewLtiPlatform\x12%\n\x08platform\x18\x01 \x01(\x0b\x32\x13.lms.v1.LtiPlatform\"\x1e\n\x0cNewLtiCourse\x12\x0e\n\x06number\x18\x01 \x01(\x04\"\x15\n\x13NewLtiDisconnection\"\x9d\x01\n\x0bLtiExchange\x12&\n\x06grades\x18\x01 \x01(\x0e\x32\x11.lms.v1.LtiGradesH\x00\x88\x01\x01\x12$\n\x0eroster_problem\x18\x02 \x01(\x0b\x32\x0c.lms.v1.Text\x12\x0f\n\x07waiting\x18\x03 \x01(\r\x12$\n\x08\x66\x61ilures\x18\x04 \x03(\x0b\x32\x12.lms.v1.LtiFailureB\t\n\x07_grades\"f\n\nLtiFailure\x12\"\n\x06reason\x18\x01 \x01(\x0b\x32\x0c.lms.v1.TextB\x04\x88\xb5\x18\x00\x12\r\n\x05\x63ount\x18\x02 \x01(\r\x12\x10\n\x08students\x18\x03 \x03(\t\x12\x13\n\x0b\x61ssignments\x18\x04 \x03(\t\"7\n\x0cNewLtiGrades\x12\'\n\x06grades\x18\x01 \x01(\x0e\x32\x11.lms.v1.LtiGradesB\x04\xd0\xb5\x18\x01\"\x93\x01\n\x16RegisterLtiToolRequest\x12%\n\x04\x63ode\x18\x01 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x12(\n\x05query\x18\x02 \x01(\tB\x19\x92\xb5\x18\x15LOOKUP_CHARACTERS_MAX\x12(\n\x07web_url\x18\x03 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\"\x19\n\x17RegisterLtiToolResponse\"\x94\x01\n\x15\x42\x65ginLtiLaunchRequest\x12\'\n\x06secret\x18\x01 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x12(\n\x05query\x18\x02 \x01(\tB\x19\x92\xb5\x18\x15LOOKUP_CHARACTERS_MAX\x12(\n\x07web_url\x18\x03 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\"%\n\x16\x42\x65ginLtiLaunchResponse\x12\x0b\n\x03url\x18\x01 \x01(\t\"\xa1\x01\n\x16\x46inishLtiLaunchRequest\x12\'\n\x06secret\x18\x01 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x12\x36\n\x08response\x18\x02 \x01(\tB$\x92\xb5\x18 PROVIDER_RESPONSE_CHARACTERS_MAX\x12&\n\x05token\x18\x03 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\"A\n\x17\x46inishLtiLaunchResponse\x12&\n\x07session\x18\x01 \x01(\x0b\x32\x15.lms.v1.LoginResponse\"\x13\n\x11GetLtiKeysRequest\"%\n\x12GetLtiKeysResponse\x12\x0f\n\x07key_set\x18\x01 \x01(\t*q\n\tLtiGrades\x12\x1a\n\x16LTI_GRADES_UNSPECIFIED\x10\x00\x12\x16\n\x12LTI_GRADES_NOTHING\x10\x01\x12\x1a\n\x16LTI_GRADES_ASSIGNMENTS\x10\x02\x12\x14\n\x10LTI_GRADES_TOTAL\x10\x03\x62\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x14protos/lms/lti.proto\x12\x06lms.v1\x1a\x18protos/lms/options.proto\x1a\x19protos/lms/sessions.proto\x1a\x16protos/lms/texts.proto\"\x98\x02\n\x0bLtiPlatform\x12\'\n\x06issuer\x18\x01 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x12*\n\tclient_id\x18\x02 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x12\x32\n\x11\x61uthorization_url\x18\x03 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x12*\n\ttoken_url\x18\x04 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x12)\n\x08keys_url\x18\x05 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x12)\n\x08\x61udience\x18\x06 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\"}\n\rLtiConnection\x12%\n\x08platform\x18\x01 \x01(\x0b\x32\x13.lms.v1.LtiPlatform\x12!\n\x06\x63ourse\x18\x02 \x01(\x0b\x32\x11.lms.v1.LtiCourse\x12\"\n\x07offered\x18\x03 \x01(\x0b\x32\x11.lms.v1.LtiCourse\"V\n\tLtiCourse\x12\x0e\n\x06number\x18\x01 \x01(\x04\x12\r\n\x05title\x18\x02 \x01(\t\x12\x14\n\x0cof_past_term\x18\x03 \x01(\x08\x12\x14\n\x0cunidentified\x18\x04 \x01(\r\")\n\x12NewLtiRegistration\x12\x13\n\x0b\x63ode_sha256\x18\x01 \x01(\t\"7\n\x0eNewLtiPlatform\x12%\n\x08platform\x18\x01 \x01(\x0b\x32\x13.lms.v1.LtiPlatform\"\x1e\n\x0cNewLtiCourse\x12\x0e\n\x06number\x18\x01 \x01(\x04\"\x15\n\x13NewLtiDisconnection\"\x9d\x01\n\x0bLtiExchange\x12&\n\x06grades\x18\x01 \x01(\x0e\x32\x11.lms.v1.LtiGradesH\x00\x88\x01\x01\x12$\n\x0eroster_problem\x18\x02 \x01(\x0b\x32\x0c.lms.v1.Text\x12\x0f\n\x07waiting\x18\x03 \x01(\r\x12$\n\x08\x66\x61ilures\x18\x04 \x03(\x0b\x32\x12.lms.v1.LtiFailureB\t\n\x07_grades\"f\n\nLtiFailure\x12\"\n\x06reason\x18\x01 \x01(\x0b\x32\x0c.lms.v1.TextB\x04\x88\xb5\x18\x00\x12\r\n\x05\x63ount\x18\x02 \x01(\r\x12\x10\n\x08students\x18\x03 \x03(\t\x12\x13\n\x0b\x61ssignments\x18\x04 \x03(\t\"7\n\x0cNewLtiGrades\x12\'\n\x06grades\x18\x01 \x01(\x0e\x32\x11.lms.v1.LtiGradesB\x04\xd0\xb5\x18\x01\"\x93\x01\n\x16RegisterLtiToolRequest\x12%\n\x04\x63ode\x18\x01 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x12(\n\x05query\x18\x02 \x01(\tB\x19\x92\xb5\x18\x15LOOKUP_CHARACTERS_MAX\x12(\n\x07web_url\x18\x03 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\"\x19\n\x17RegisterLtiToolResponse\"\x94\x01\n\x15\x42\x65ginLtiLaunchRequest\x12\'\n\x06secret\x18\x01 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x12(\n\x05query\x18\x02 \x01(\tB\x19\x92\xb5\x18\x15LOOKUP_CHARACTERS_MAX\x12(\n\x07web_url\x18\x03 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\"%\n\x16\x42\x65ginLtiLaunchResponse\x12\x0b\n\x03url\x18\x01 \x01(\t\"\xa1\x01\n\x16\x46inishLtiLaunchRequest\x12\'\n\x06secret\x18\x01 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x12\x36\n\x08response\x18\x02 \x01(\tB$\x92\xb5\x18 PROVIDER_RESPONSE_CHARACTERS_MAX\x12&\n\x05token\x18\x03 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\"A\n\x17\x46inishLtiLaunchResponse\x12&\n\x07session\x18\x01 \x01(\x0b\x32\x15.lms.v1.LoginResponse\"\x13\n\x11GetLtiKeysRequest\"%\n\x12GetLtiKeysResponse\x12\x0f\n\x07key_set\x18\x01 \x01(\t*q\n\tLtiGrades\x12\x1a\n\x16LTI_GRADES_UNSPECIFIED\x10\x00\x12\x16\n\x12LTI_GRADES_NOTHING\x10\x01\x12\x1a\n\x16LTI_GRADES_ASSIGNMENTS\x10\x02\x12\x14\n\x10LTI_GRADES_TOTAL\x10\x03\x62\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -68,42 +68,42 @@ if not _descriptor._USE_C_DESCRIPTORS:
   _globals['_FINISHLTILAUNCHREQUEST'].fields_by_name['response']._serialized_options = b'\222\265\030 PROVIDER_RESPONSE_CHARACTERS_MAX'
   _globals['_FINISHLTILAUNCHREQUEST'].fields_by_name['token']._loaded_options = None
   _globals['_FINISHLTILAUNCHREQUEST'].fields_by_name['token']._serialized_options = b'\222\265\030\023NAME_CHARACTERS_MAX'
-  _globals['_LTIGRADES']._serialized_start=1697
-  _globals['_LTIGRADES']._serialized_end=1810
+  _globals['_LTIGRADES']._serialized_start=1741
+  _globals['_LTIGRADES']._serialized_end=1854
   _globals['_LTIPLATFORM']._serialized_start=110
   _globals['_LTIPLATFORM']._serialized_end=390
   _globals['_LTICONNECTION']._serialized_start=392
   _globals['_LTICONNECTION']._serialized_end=517
   _globals['_LTICOURSE']._serialized_start=519
-  _globals['_LTICOURSE']._serialized_end=561
-  _globals['_NEWLTIREGISTRATION']._serialized_start=563
-  _globals['_NEWLTIREGISTRATION']._serialized_end=604
-  _globals['_NEWLTIPLATFORM']._serialized_start=606
-  _globals['_NEWLTIPLATFORM']._serialized_end=661
-  _globals['_NEWLTICOURSE']._serialized_start=663
-  _globals['_NEWLTICOURSE']._serialized_end=693
-  _globals['_NEWLTIDISCONNECTION']._serialized_start=695
-  _globals['_NEWLTIDISCONNECTION']._serialized_end=716
-  _globals['_LTIEXCHANGE']._serialized_start=719
-  _globals['_LTIEXCHANGE']._serialized_end=876
-  _globals['_LTIFAILURE']._serialized_start=878
-  _globals['_LTIFAILURE']._serialized_end=980
-  _globals['_NEWLTIGRADES']._serialized_start=982
-  _globals['_NEWLTIGRADES']._serialized_end=1037
-  _globals['_REGISTERLTITOOLREQUEST']._serialized_start=1040
-  _globals['_REGISTERLTITOOLREQUEST']._serialized_end=1187
-  _globals['_REGISTERLTITOOLRESPONSE']._serialized_start=1189
-  _globals['_REGISTERLTITOOLRESPONSE']._serialized_end=1214
-  _globals['_BEGINLTILAUNCHREQUEST']._serialized_start=1217
-  _globals['_BEGINLTILAUNCHREQUEST']._serialized_end=1365
-  _globals['_BEGINLTILAUNCHRESPONSE']._serialized_start=1367
-  _globals['_BEGINLTILAUNCHRESPONSE']._serialized_end=1404
-  _globals['_FINISHLTILAUNCHREQUEST']._serialized_start=1407
-  _globals['_FINISHLTILAUNCHREQUEST']._serialized_end=1568
-  _globals['_FINISHLTILAUNCHRESPONSE']._serialized_start=1570
-  _globals['_FINISHLTILAUNCHRESPONSE']._serialized_end=1635
-  _globals['_GETLTIKEYSREQUEST']._serialized_start=1637
-  _globals['_GETLTIKEYSREQUEST']._serialized_end=1656
-  _globals['_GETLTIKEYSRESPONSE']._serialized_start=1658
-  _globals['_GETLTIKEYSRESPONSE']._serialized_end=1695
+  _globals['_LTICOURSE']._serialized_end=605
+  _globals['_NEWLTIREGISTRATION']._serialized_start=607
+  _globals['_NEWLTIREGISTRATION']._serialized_end=648
+  _globals['_NEWLTIPLATFORM']._serialized_start=650
+  _globals['_NEWLTIPLATFORM']._serialized_end=705
+  _globals['_NEWLTICOURSE']._serialized_start=707
+  _globals['_NEWLTICOURSE']._serialized_end=737
+  _globals['_NEWLTIDISCONNECTION']._serialized_start=739
+  _globals['_NEWLTIDISCONNECTION']._serialized_end=760
+  _globals['_LTIEXCHANGE']._serialized_start=763
+  _globals['_LTIEXCHANGE']._serialized_end=920
+  _globals['_LTIFAILURE']._serialized_start=922
+  _globals['_LTIFAILURE']._serialized_end=1024
+  _globals['_NEWLTIGRADES']._serialized_start=1026
+  _globals['_NEWLTIGRADES']._serialized_end=1081
+  _globals['_REGISTERLTITOOLREQUEST']._serialized_start=1084
+  _globals['_REGISTERLTITOOLREQUEST']._serialized_end=1231
+  _globals['_REGISTERLTITOOLRESPONSE']._serialized_start=1233
+  _globals['_REGISTERLTITOOLRESPONSE']._serialized_end=1258
+  _globals['_BEGINLTILAUNCHREQUEST']._serialized_start=1261
+  _globals['_BEGINLTILAUNCHREQUEST']._serialized_end=1409
+  _globals['_BEGINLTILAUNCHRESPONSE']._serialized_start=1411
+  _globals['_BEGINLTILAUNCHRESPONSE']._serialized_end=1448
+  _globals['_FINISHLTILAUNCHREQUEST']._serialized_start=1451
+  _globals['_FINISHLTILAUNCHREQUEST']._serialized_end=1612
+  _globals['_FINISHLTILAUNCHRESPONSE']._serialized_start=1614
+  _globals['_FINISHLTILAUNCHRESPONSE']._serialized_end=1679
+  _globals['_GETLTIKEYSREQUEST']._serialized_start=1681
+  _globals['_GETLTIKEYSREQUEST']._serialized_end=1700
+  _globals['_GETLTIKEYSRESPONSE']._serialized_start=1702
+  _globals['_GETLTIKEYSRESPONSE']._serialized_end=1739
 # @@protoc_insertion_point(module_scope)

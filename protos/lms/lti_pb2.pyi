@@ -120,18 +120,26 @@ class LtiCourse(_message.Message):
 
     NUMBER_FIELD_NUMBER: _builtins.int
     TITLE_FIELD_NUMBER: _builtins.int
+    OF_PAST_TERM_FIELD_NUMBER: _builtins.int
+    UNIDENTIFIED_FIELD_NUMBER: _builtins.int
     number: _builtins.int
     """For NewLtiCourse."""
     title: _builtins.str
+    of_past_term: _builtins.bool
+    """Only in an offer: a past term was connected to it."""
+    unidentified: _builtins.int
+    """Only in an offer: the students here who have no link, no address and no student number."""
     def __init__(
         self,
         *,
         number: _builtins.int = ...,
         title: _builtins.str = ...,
+        of_past_term: _builtins.bool = ...,
+        unidentified: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["number", b"number", "title", b"title"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["number", b"number", "of_past_term", b"of_past_term", "title", b"title", "unidentified", b"unidentified"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -20,6 +20,8 @@ class LtiConnection:
 class LtiCourse:
     number: int = 0
     title: str = ""
+    of_past_term: bool = False
+    unidentified: int = 0
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -8,7 +8,7 @@ from lms_cluster.classroom.assignments.total_groups import needing_group
 from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.gradebook.course_total import Calculation, Result, Task, course_total
 from lms_cluster.classroom.gradebook.final_grades import final_grades
-from lms_cluster.classroom.gradebook.group_shares import numbers_of
+from lms_cluster.classroom.gradebook.group_shares import FULL, numbers_of
 from lms_cluster.classroom.gradebook.letters import failing_letters, letter_for, name_in, scale_of
 from lms_cluster.classroom.gradebook.minimums import MinimumCheck
 from lms_cluster.classroom.gradebook.number_scales import as_letters, check_numbers
@@ -33,6 +33,17 @@ from storage.state.sets import grouped, rows_by_key
 _published = CompiledSelect(
     Assignment.select(Assignment.number).where(Assignment.past_term == PARAMETER, IS_PUBLISHED)
 )
+
+
+def score_sums(results: Mapping[int, Result]) -> tuple[int, int]:
+    """Returns the score and the maximum of the graded work."""
+    counted = [result for result in results.values() if not result.excused]
+    return sum(result.score for result in counted), sum(result.maximum for result in counted)
+
+
+def share(part: int, whole: int) -> int | None:
+    """Returns hundredths of a percent, with halves rounded up."""
+    return (2 * FULL * part + whole) // (2 * whole) if whole else None
 
 
 class Totals:
@@ -82,6 +93,13 @@ class Totals:
                 total.percent_hundredths = grade.percent_hundredths
         self._explain(total, results)
         self.undecided.mark(total, student, results, so_far=so_far)
+        return total
+
+    def or_points(self, student: str, results: Mapping[int, Result], *, so_far: bool) -> lms.CourseTotal:
+        """Like `of`. If the term has no course total, every point counts the same."""
+        if (total := self.of(student, results, so_far=so_far)) is None:
+            total = lms.CourseTotal(percent_hundredths=share(*score_sums(results)))
+            self.undecided.mark(total, student, results, so_far=so_far)
         return total
 
     def _explain(self, total: lms.CourseTotal, results: Mapping[int, Result]) -> None:

@@ -11,6 +11,7 @@ from typing import Final
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.operations import AuditPolicy, collection, command
+from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.permissions import ADMINISTRATOR, CLUSTER, STAFF
 from lms_cluster.classroom.rules_versions import LTI_VERSION
 from lms_cluster.classroom.times import DAY_MS
@@ -20,6 +21,8 @@ from protos import lms_pb2 as lms
 from protos.command_pb2 import RegisterLtiPlatform, StoreLtiKey
 from protos.limits import LTI_REGISTRATION_DAYS, NAME_CHARACTERS_MAX
 from storage.state.models.lti import LtiAccount, LtiCourse, LtiKey, LtiPlatform, LtiRegistration
+from storage.state.models.people import User
+from storage.state.sets import values
 
 _PLATFORM_FIELDS: Final = tuple(lms.LtiPlatform.DESCRIPTOR.fields_by_name)
 _ENCRYPTED: Final = re.compile(r"https://[A-Za-z0-9.-]+(:[0-9]{1,5})?(/[!-~]*)?")
@@ -36,6 +39,13 @@ def connected_course() -> LtiCourse | None:
     return LtiCourse.get_or_none(LtiCourse.is_connected, LtiCourse.past_term == 0)
 
 
+def terms_of_course(deployment_id: str, context_id: str) -> list[int]:
+    """Returns the past terms that were connected to it."""
+    course = (LtiCourse.deployment_id == deployment_id) & (LtiCourse.context_id == context_id)
+    is_past = LtiCourse.is_connected & (LtiCourse.past_term != 0)
+    return values(LtiCourse.select(LtiCourse.past_term).where(course, is_past))
+
+
 def _offered_course(username: str) -> LtiCourse | None:
     return LtiCourse.get_or_none(~LtiCourse.is_connected, LtiCourse.past_term == 0, author=username)
 
@@ -47,12 +57,22 @@ def _offered_course(username: str) -> LtiCourse | None:
     action="see the connection to the LMS",
 )
 def find_connection(search: Search) -> list[lms.Item]:
-    course, offered = (
-        lms.LtiCourse(number=row.number, title=row.title) if row else None
-        for row in (connected_course(), _offered_course(search.principal.username))
-    )
-    connection = lms.LtiConnection(platform=connected_platform(), course=course, offered=offered)
+    connection = lms.LtiConnection(platform=connected_platform())
+    if row := connected_course():
+        connection.course.number, connection.course.title = row.number, row.title
+    if row := _offered_course(search.principal.username):
+        connection.offered.CopyFrom(_offer(row))
     return [lms.Item(id="lti", lti_connection=connection)] if search.after is None else []
+
+
+def _offer(course: LtiCourse) -> lms.LtiCourse:
+    is_linked = User.username.in_(LtiAccount.select(LtiAccount.user))
+    return lms.LtiCourse(
+        number=course.number,
+        title=course.title,
+        of_past_term=bool(terms_of_course(course.deployment_id, course.context_id)),
+        unidentified=class_list().where(User.email == "", User.sourced_id == "", ~is_linked).count(),
+    )
 
 
 @command(

@@ -19,6 +19,8 @@ from storage.state.models.people import User
 from storage.state.sets import tuples
 
 EXCHANGE_ID: Final = "lti"
+TOTAL: Final = "total"
+"""The resource id of the total."""
 NAMES_MAX: Final = 5
 _CHOICES: Final = {
     lms.LTI_GRADES_NOTHING: "nothing",
@@ -80,18 +82,21 @@ def find_exchange(search: Search) -> list[lms.Item]:
 
 def _add_waiting(exchange: lms.LtiExchange, past_term: int, problem: lms.Text) -> None:
     """There is nothing to clear for a student who is not linked."""
-    waiting = LtiScore.select(LtiScore.resource_id, LtiScore.refusal, User.display_name, LtiAccount.subject)
-    waiting = (
-        waiting.join(User).join(LtiAccount, JOIN.LEFT_OUTER).order_by(User.username, LtiScore.resource_id)
-    )
-    waiting = waiting.where(LtiScore.past_term == past_term, LtiScore.receipt == "", is_in_class(past_term))
-    rows = tuples(waiting.where((LtiScore.maximum > 0) | LtiAccount.subject.is_null(False)))
+    has_points = LtiScore.maximum > 0
+    lacks_total = ~has_points & (LtiScore.resource_id == TOTAL) & (exchange.grades == lms.LTI_GRADES_TOTAL)
+    is_unsent = (LtiScore.receipt == "") & (has_points | LtiAccount.subject.is_null(False))
+    columns = LtiScore.resource_id, LtiScore.refusal, User.display_name, LtiAccount.subject, lacks_total
+    waiting = LtiScore.select(*columns).join(User).join(LtiAccount, JOIN.LEFT_OUTER)
+    waiting = waiting.where(LtiScore.past_term == past_term, is_in_class(past_term), is_unsent | lacks_total)
+    rows = tuples(waiting.order_by(User.username, LtiScore.resource_id))
     exchange.waiting = len(rows)
     assignments = assignments_by_id(past_term) if rows else {}
     failures: dict[str, lms.LtiFailure] = {}
-    for resource_id, refusal, name, subject in rows:
+    for resource_id, refusal, name, subject, is_empty in rows:
         reason = problem
-        if subject is None:
+        if is_empty:
+            reason = translatable("LTI_NO_TOTAL")
+        elif subject is None:
             reason = translatable("LTI_NOT_LINKED")
         elif refusal and not problem.reason:
             reason = translatable("LTI_SCORE_REFUSED", status=refusal)

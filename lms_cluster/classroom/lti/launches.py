@@ -4,7 +4,7 @@ from typing import Final
 
 from lms_cluster.classroom.class_list.dropped import drop_students
 from lms_cluster.classroom.context import ApplyContext
-from lms_cluster.classroom.lti.connection import connected_course
+from lms_cluster.classroom.lti.connection import connected_course, terms_of_course
 from lms_cluster.classroom.lti.members import (
     People,
     administers,
@@ -15,7 +15,7 @@ from lms_cluster.classroom.lti.members import (
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import is_in_class, open_session
 from lms_cluster.classroom.people.authentications import require_recent_sign_in
-from lms_cluster.classroom.permissions import CLUSTER
+from lms_cluster.classroom.permissions import CLUSTER, STAFF
 from lms_cluster.classroom.rules_versions import LTI_VERSION
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
@@ -25,7 +25,7 @@ from storage.state.models.lti import LtiAccount, LtiCourse, LtiPlatform
 from storage.state.models.people import Session, User
 from storage.state.sets import values
 
-_SERVICES: Final = ("members_url", "line_items_url", "grade_scopes")
+_SERVICES: Final = ("members_url", "line_items_url")
 """Fields of LtiLaunch, and columns of LtiCourse."""
 
 
@@ -44,7 +44,7 @@ def launch(data: LtiLaunch, context: ApplyContext) -> lms.PostResponse:
     elif course is None and visitor and administers(visitor):
         _offer(data, visitor, context)
         return context.accepted(added=1)
-    elif (user := _former_student(data)) is None:
+    elif (user := _former_member(data, with_staff=course is None)) is None:
         raise lms_error("LTI_OTHER_COURSE" if course else "LTI_NO_COURSE")
     if user.disabled:
         raise lms_error("ACCOUNT_DISABLED")
@@ -73,18 +73,22 @@ def _offer(data: LtiLaunch, administrator: User, context: ApplyContext) -> None:
     LtiAccount.delete().where(
         LtiAccount.subject == data.member.subject, LtiAccount.issuer != data.issuer
     ).execute()
+    # The confirmation would also put the link of an earlier offer into force.
+    LtiAccount.delete().where(LtiAccount.user == administrator.username, LtiAccount.is_revoked).execute()
     if not LtiAccount.get_or_none(subject=data.member.subject):
         store_links({data.member.subject: administrator.username}, is_revoked=True)
 
 
-def _former_student(data: LtiLaunch) -> User | None:
-    """Returns the student of a past term who comes from that term's course to read their work."""
-    course = (LtiCourse.deployment_id == data.deployment_id) & (LtiCourse.context_id == data.context_id)
-    terms = LtiCourse.select(LtiCourse.past_term).where(course, LtiCourse.is_connected)
+def _former_member(data: LtiLaunch, *, with_staff: bool) -> User | None:
+    """Returns who comes from the course of a past term: one of its students, or staff, who may have no other
+    way in."""
+    terms = terms_of_course(data.deployment_id, data.context_id)
     link = (LtiAccount.subject == data.member.subject) & (LtiAccount.issuer == data.issuer)
-    linked = User.select().join(LtiAccount).where(link, ~LtiAccount.is_revoked)
-    student: User | None = linked.where(User.left_term != 0, User.left_term.in_(terms)).first()
-    return student
+    user: User | None = User.select().join(LtiAccount).where(link, ~LtiAccount.is_revoked).first()
+    if user is None or not terms:
+        return None
+    is_staff = user.role != lms.ROLE_STUDENT and data.member.role in STAFF
+    return user if user.left_term in terms or (with_staff and is_staff) else None
 
 
 def _account_of(data: LtiLaunch, visitor: User | None, context: ApplyContext) -> User:
@@ -100,8 +104,10 @@ def _account_of(data: LtiLaunch, visitor: User | None, context: ApplyContext) ->
     if member.role == lms.ROLE_STUDENT and account.user.role != lms.ROLE_STUDENT:
         raise lms_error("LTI_NOT_STAFF")
     if account.is_revoked:
-        if visitor != account.user and not _has_both_identifiers(member, account.user):
-            raise lms_error("LTI_ACCOUNT_UNPROVED")
+        if not _has_both_identifiers(member, account.user):
+            if visitor != account.user:
+                raise lms_error("LTI_ACCOUNT_UNPROVED")
+            _require_owner(data, account.user, context)
         LtiAccount.update(is_revoked=False).where(LtiAccount.subject == member.subject).execute()
     return account.user
 
@@ -120,8 +126,7 @@ def _has_both_identifiers(member: LtiMember, user: User) -> bool:
 
 
 def _link_visitor(data: LtiLaunch, visitor: User | None, context: ApplyContext) -> None:
-    """Links the account that is open in the browser, if it may be the member's. Somebody else may have left
-    it open, so its identifiers must agree, or its sign-in must be recent. Raises LmsError."""
+    """Links the account that is open in the browser, if it may be the member's. Raises LmsError."""
     if visitor is None or visitor.username not in (
         each.username for each in People().candidates(data.member)
     ):
@@ -129,6 +134,12 @@ def _link_visitor(data: LtiLaunch, visitor: User | None, context: ApplyContext) 
     if LtiAccount.get_or_none(~LtiAccount.is_revoked, user=visitor.username):
         raise lms_error("OTHER_SUBJECT")
     store_links({data.member.subject: visitor.username})
+    _require_owner(data, visitor, context)
+
+
+def _require_owner(data: LtiLaunch, visitor: User, context: ApplyContext) -> None:
+    """Somebody else may have left the account open, so its identifiers must agree, or its sign-in must be
+    recent. Raises LmsError."""
     if set(equal_identifiers(data.member, visitor)) != {True}:
         require_recent_sign_in(data.session_sha256, context.now_ms)
         LtiAccount.update(by_session=True).where(LtiAccount.user == visitor.username).execute()

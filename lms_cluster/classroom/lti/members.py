@@ -5,7 +5,8 @@ account. Some platforms let users edit one of the two identifiers, so a single o
 """
 
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
+from typing import NamedTuple
 
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.invitations.introductions import username_for
@@ -24,22 +25,26 @@ from storage.state.models.people import User
 from storage.state.sets import among, grouped, insert_rows, records, tuples, values
 
 
+class Matches(NamedTuple):
+    links: dict[str, str]
+    """The username of each subject whose account is proved."""
+    new: list[LtiMember]
+    """Those who have no account."""
+
+
 def link_members(
     members: Sequence[LtiMember], context: ApplyContext, *, is_whole_course: bool
 ) -> dict[str, str]:
     """Links or creates accounts, and returns the username of each subject. Leaves out the members who may
-    have an account that their identifiers do not prove. Students of a past term are in the class again.
-
-    One identifier is enough for an unused account, and if nobody else in the whole course has it."""
+    have an account that their identifiers do not prove. Students of a past term are in the class again."""
     members = list({member.subject: member for member in members}.values())
     accounts = LtiAccount.select(LtiAccount.subject, LtiAccount.user)
     linked: dict[str, str] = dict(
         tuples(accounts.where(among(LtiAccount.subject, (m.subject for m in members))))
     )
     if unknown := [member for member in members if member.subject not in linked]:
-        people = People()
-        links = people.proved_links(unknown, is_whole_course=is_whole_course)
-        links |= _add_accounts([member for member in unknown if not people.candidates(member)], context)
+        links, new = People().match(unknown, is_whole_course=is_whole_course)
+        links |= _add_accounts(new, context)
         store_links(links)
         linked |= links
     students = (linked.get(member.subject, "") for member in members if member.role == lms.ROLE_STUDENT)
@@ -86,21 +91,30 @@ class People:
         equal = equal_identifiers(member, user)
         if user.left_term:  # schools give an address again
             return any(equal) and (_name(member) == _name(user) or equal == [True, True])
-        return any(equal) or not (equal or user.username in self._linked)
+        # A name is enough in spite of another address, because many people have two.
+        return any(equal) or not (user.username in self._linked or (equal and user.disabled))
 
-    def proved_links(self, members: Iterable[LtiMember], *, is_whole_course: bool) -> dict[str, str]:
-        """Returns a username for each subject that claims one account, which nobody else claims."""
+    def match(self, members: Sequence[LtiMember], *, is_whole_course: bool) -> Matches:
+        """Links an account only if no other member may be its owner. One identifier is enough for an unused
+        account, and if the members are the whole course."""
         unused = set(values(User.select(User.username).where(is_unused())))
-        claims = []
+        claims, rivals = {}, Counter[str]()
         for member in members:
+            proved, possible = [], []
             for user in self.candidates(member):
                 equal = equal_identifiers(member, user)
                 needed = 1 if is_whole_course or user.username in unused else 2
                 is_free = user.username not in self._linked and not administers(user)
                 if is_free and all(equal) and len(equal) >= needed:
-                    claims.append((member.subject, user.username))
-        subjects, usernames = Counter(each for each, _ in claims), Counter(each for _, each in claims)
-        return {subject: name for subject, name in claims if subjects[subject] == usernames[name] == 1}
+                    proved.append(user.username)
+                elif any(equal) or not equal:
+                    possible.append(user.username)
+            rivals.update(proved or possible)
+            if len(proved) == 1:
+                claims[member.subject] = proved[0]
+        links = {subject: name for subject, name in claims.items() if rivals[name] == 1}
+        self._linked.update(links.values())
+        return Matches(links, [each for each in members if not self.candidates(each)])
 
 
 def _identifiers(person: LtiMember | User) -> tuple[str, str]:

@@ -15,7 +15,7 @@ from lms_cluster.classroom.rules_versions import LTI_VERSION
 from lms_cluster.errors import translatable
 from protos import lms_pb2 as lms
 from protos.command_pb2 import FollowLtiRoster, LtiMember
-from storage.state.models.lti import LtiAccount
+from storage.state.models.lti import LtiAccount, LtiScore
 from storage.state.models.people import User
 from storage.state.sets import among, tuples, values
 
@@ -43,12 +43,10 @@ def roster_changes(course: int, members: Sequence[LtiMember], expected: set[str]
     unknown = [each for each in members if each.subject not in is_settled]
     # An account without any of these could be a second one.
     described = [each for each in unknown if each.display_name or each.email or each.sourced_id]
-    people = People()
-    linkable = {each.subject for each in described if not people.candidates(each)}
-    linkable.update(people.proved_links(described, is_whole_course=True))
-    if linkable:
+    links, new = People().match(described, is_whole_course=True)
+    if links or new:
         changes.members.extend(described)
-    if unmatched := len(unknown) - len(linkable):
+    if unmatched := len(unknown) - len(links) - len(new):
         changes.problem.CopyFrom(translatable("LTI_UNMATCHED", count=unmatched))
     missing = expected - {each.subject for each in members}
     is_many = len(missing) > max(DROPPED_COUNT, DROPPED_PERCENT * len(expected) // 100)
@@ -90,3 +88,7 @@ def _mark(subjects: Sequence[str], context: ApplyContext, *, is_dropped: bool) -
         before_enrolment_changes(usernames, context)
         store_disabled_users(usernames, context, disabled=is_dropped)
         LtiAccount.update(is_dropped=is_dropped).where(changing).execute()
+        # Moodle deletes the grades of those who leave, so they are sent again after a return.
+        LtiScore.update(receipt="").where(
+            among(LtiScore.student, usernames), LtiScore.past_term == 0
+        ).execute()

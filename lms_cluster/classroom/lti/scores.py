@@ -6,17 +6,16 @@ update raises the timestamp, so a request that is delayed, or comes from a forme
 newer.
 """
 
-from collections.abc import Iterator, Mapping
-from fractions import Fraction
+from collections.abc import Iterator
 from typing import Final
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.gradebook.course_total import Result
-from lms_cluster.classroom.gradebook.group_shares import FULL, rounded
+from lms_cluster.classroom.gradebook.group_shares import FULL
 from lms_cluster.classroom.gradebook.statistics import results_of
 from lms_cluster.classroom.gradebook.totals import Totals
-from lms_cluster.classroom.lti.exchange import change_exchange, exchange_of, stored_text
+from lms_cluster.classroom.lti.exchange import TOTAL, change_exchange, exchange_of, stored_text
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import class_list, is_person, people_among
 from lms_cluster.classroom.permissions import CLUSTER, Principal
@@ -27,8 +26,6 @@ from protos.command_pb2 import UpdateLtiScores
 from storage.state.models.lti import LtiCourse, LtiScore
 from storage.state.sets import delete_rows, insert_rows, tuples, values
 
-TOTAL: Final = "total"
-"""The resource id of the total."""
 POINT: Final = 100
 STEP_MS: Final = 1_000
 """Moodle compares timestamps in whole seconds."""
@@ -65,8 +62,10 @@ def _released(past_term: int, now_ms: int) -> Iterator[Score]:
     for student, results in results_of(students, past_term, with_drafts=False).items():
         if choice == lms.LTI_GRADES_ASSIGNMENTS:
             yield from (_of_assignment(number, student, result) for number, result in results.items())
-        elif (percent := _percent(totals, student, results)) is not None:
-            yield Score(resource_id=TOTAL, student=student, score=percent, maximum=FULL)
+        elif (total := totals.or_points(student, results, so_far=True)).HasField("percent_hundredths"):
+            # As in the exports, a total that leaves out missing work is empty, since it may be far too high.
+            score, maximum = (0, 0) if total.lacks_work else (total.percent_hundredths, FULL)
+            yield Score(resource_id=TOTAL, student=student, score=score, maximum=maximum)
 
 
 def _of_assignment(number: int, student: str, result: Result) -> Score:
@@ -75,15 +74,6 @@ def _of_assignment(number: int, student: str, result: Result) -> Score:
     if not result.excused and (result.maximum or result.score):
         score.score, score.maximum = result.score, result.maximum or POINT
     return score
-
-
-def _percent(totals: Totals, student: str, results: Mapping[int, Result]) -> int | None:
-    """The total that the student sees, in hundredths. Without weights, all points are added up."""
-    if (total := totals.of(student, results, so_far=True)) is not None:
-        return total.percent_hundredths if total.HasField("percent_hundredths") else None
-    counted = [each for each in results.values() if not each.excused]
-    maximum = sum(each.maximum for each in counted)
-    return rounded(Fraction(FULL * sum(each.score for each in counted), maximum)) if maximum else None
 
 
 @command(

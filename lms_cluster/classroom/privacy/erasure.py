@@ -37,6 +37,7 @@ from protos import lms_pb2 as lms
 from storage.state import sheet_index, thread_index
 from storage.state.connection import bound_database
 from storage.state.models.course import TermStudent
+from storage.state.models.lti import LtiAccount, LtiCourse
 from storage.state.models.papers import Paper
 from storage.state.models.people import ErasedUser, User
 from storage.state.models.submissions import Submission, SubmissionFile
@@ -136,6 +137,10 @@ def _erase_effects(data: lms.NewErasure, context: ApplyContext) -> Iterator[Effe
     handed_in, own = erased_work([person.username for person in people])
     yield Effect("ERASES_WORK", handed_in.count(), count=own.count())
     yield from (person_effect(each, each.left_term) for each in people)
+    courses = LtiCourse.select(LtiCourse.number).where(LtiCourse.past_term == 0)
+    is_listed = LtiAccount.listed_in.in_(courses) & ~LtiAccount.is_dropped
+    if LtiAccount.get_or_none(is_listed, among(LtiAccount.user, (each.username for each in people))):
+        yield Effect("RETURNS_FROM_LMS")
 
 
 def _students_who_left(past_term: int) -> list[User]:

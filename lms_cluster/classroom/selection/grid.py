@@ -6,13 +6,13 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.gradebook.cell_states import Cells
 from lms_cluster.classroom.gradebook.cells import load_cells, value_of
-from lms_cluster.classroom.gradebook.totals import Totals
+from lms_cluster.classroom.gradebook.totals import Totals, score_sums
 from lms_cluster.classroom.names import shown_names
 from lms_cluster.classroom.operations import collection
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.permissions import STAFF
 from lms_cluster.classroom.selection.conditions import select
-from lms_cluster.classroom.selection.records import assignments_of, score_sums
+from lms_cluster.classroom.selection.records import assignments_of
 from lms_cluster.classroom.standing.grade_versions import has_released_points
 from lms_cluster.classroom.standing.stored_grades import grades_of, parts_by_version
 from lms_cluster.classroom.times import timestamp

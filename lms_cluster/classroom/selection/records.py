@@ -9,9 +9,8 @@ from lms_cluster.classroom.deadline_minutes import has_passed_ms
 from lms_cluster.classroom.deadlines.due_dates import extended_dates
 from lms_cluster.classroom.gradebook.cell_states import BEYOND_GRID, Cells
 from lms_cluster.classroom.gradebook.course_total import Result
-from lms_cluster.classroom.gradebook.group_shares import FULL
 from lms_cluster.classroom.gradebook.letters import letter_for
-from lms_cluster.classroom.gradebook.totals import Totals
+from lms_cluster.classroom.gradebook.totals import Totals, share
 from lms_cluster.classroom.polls.attendance_counts import Counts, attendance_counts
 from lms_cluster.classroom.section_members import sections_by_user
 from lms_cluster.classroom.selection.activity import Activity, activity_of
@@ -28,19 +27,8 @@ def assignments_of(past_term: int) -> list[Assignment]:
     return list(rows.order_by(Assignment.due_ms, Assignment.number))
 
 
-def score_sums(results: Mapping[int, Result]) -> tuple[int, int]:
-    """Returns the score and the maximum of the graded work."""
-    counted = [result for result in results.values() if not result.excused]
-    return sum(result.score for result in counted), sum(result.maximum for result in counted)
-
-
 def percent_of(total: lms.CourseTotal) -> int | None:
     return total.percent_hundredths if total.HasField("percent_hundredths") else None
-
-
-def _share(part: int, whole: int) -> int | None:
-    """Returns hundredths of a percent, with halves rounded up."""
-    return (2 * FULL * part + whole) // (2 * whole) if whole else None
 
 
 class Records:
@@ -102,12 +90,7 @@ class Records:
         return Totals(self.past_term, self.students, self.search)
 
     def total_with(self, student: str, results: Mapping[int, Result]) -> lms.CourseTotal:
-        """Without groups, every point counts the same."""
-        total = self.totals.of(student, results, so_far=self.search.own)
-        if total is None:
-            total = lms.CourseTotal(percent_hundredths=_share(*score_sums(results)))
-            self.totals.undecided.mark(total, student, results, so_far=self.search.own)
-        return total
+        return self.totals.or_points(student, results, so_far=self.search.own)
 
     def total(self, student: str) -> lms.CourseTotal:
         if student not in self._known_totals:
@@ -169,7 +152,7 @@ class Records:
 
     def attendance_percent(self, student: str) -> int | None:
         counts = self.attendance(student)
-        return _share(counts.present, counts.present + counts.absent)
+        return share(counts.present, counts.present + counts.absent)
 
     @cached_property
     def activity(self) -> Mapping[str, Activity]:

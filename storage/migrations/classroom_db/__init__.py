@@ -114,5 +114,5 @@ SCHEMA: Final = Schema(
     first_version=FIRST_SCHEMA_VERSION,
     create=create_version_6,
     migrations=(migrate_to_7, *(partial(_migrate, version) for version in range(8, _NEWEST + 1))),
-    digest="871404fde16444052274aa5413d29463a76e3d355fad6a290dc4f8cc7ca92887",
+    digest="3327d73eaf58453106979b303aca45a05c4d3b9f40e9ec1e9a89bac9377c9a73",
 )

@@ -53,11 +53,9 @@ class LtiCourse(BaseModel):
     deployment_id = impersonal(TextField())
     context_id = impersonal(TextField())
     members_url = impersonal(TextField())
-    """Empty without Names and Roles. The latest launch by an instructor sets this and the next two."""
+    """Empty without Names and Roles. The latest launch by an instructor sets this and the next column."""
     line_items_url = impersonal(TextField())
     """Empty if the platform lets the tool add no columns to its gradebook."""
-    grade_scopes = impersonal(TextField())
-    """The granted scopes of Assignment and Grade Services, separated by spaces."""
     past_term = IntegerField(default=0)
 
     class Meta:

@@ -2,12 +2,15 @@
 
 import pytest
 
+from lms_cluster.classroom.effect import EFFECTS
 from lms_cluster.classroom.lti.exchange import exchange_of
 from lms_cluster.classroom.lti.roster import changes_anything, expected_subjects, roster_changes
 from lms_cluster.classroom.lti.scores import changed_scores
+from lms_cluster.classroom.times import DAY_MS
 from protos import lms_pb2 as lms
 from protos.command_pb2 import LtiMember
 from storage.state.models.lti import LtiScore
+from tests.lms_cluster.classroom.privacy.conftest import erase, preview
 from tests.lms_cluster.course import Course, token
 
 ISSUER = "https://lms.example.edu"
@@ -101,6 +104,57 @@ def test_the_total_is_the_one_that_the_student_sees(course, lti):
     assert lti.update() == {("total", "ann"): (5000, 10_000)}
     lti.choose(lms.LTI_GRADES_NOTHING)
     assert lti.update() == {("total", "ann"): (0, 0)}
+
+
+@pytest.mark.parametrize("has_weights", [False, True])
+def test_a_total_that_leaves_out_missing_work_is_not_sent_and_staff_see_it(course, lti, has_weights):
+    essay, exam = course.assignment(20), course.assignment(80)
+    if has_weights:
+        groups = [{"name": each, "weight": 50, "assignment_ids": [each]} for each in (essay, exam)]
+        course.accepted("grace", set_grade_weights={"groups": groups})
+    lti.choose(lms.LTI_GRADES_TOTAL)
+    course.grade(course.submission("ann", essay), 20)
+    course.release(essay)
+    assert lti.update() == {("total", "ann"): (10_000, 10_000)}
+    course.now_ms += DAY_MS
+    assert lti.update() == {("total", "ann"): (0, 0)}
+    (failure,) = lti.exchange().failures
+    assert (failure.reason.reason, failure.students) == ("LTI_NO_TOTAL", ["Ann"])
+    zero = {"assignment_id": exam, "student": "ann", "points": 0, "recorded": True}
+    course.accepted("grace", import_grades={"grades": [zero]})
+    course.release(exam)
+    assert lti.update()["total", "ann"] == (5000 if has_weights else 2000, 10_000)
+
+
+def test_who_returns_gets_their_scores_again_because_moodle_has_deleted_them(course, lti):
+    lti.follow(*CLASS)
+    score = {"resource_id": "A1", "student": "carla", "score": 5, "maximum": 9, "receipt": "accepted"}
+    course.accepted("", update_lti_scores={"course": lti.number, "scores": [score]})
+    lti.follow(*CLASS[1:])
+    lti.follow(*CLASS)
+    assert lti.exchange().waiting == 1
+
+
+def test_an_erasure_warns_while_the_lms_would_add_the_person_again(course, lti):
+    def warns() -> bool:
+        request = preview(course, "carla").request
+        with course.classroom.reading():
+            return "RETURNS_FROM_LMS" in [each.reason for each in EFFECTS["erase"](request, None)]
+
+    lti.follow(*CLASS)
+    assert warns()
+    lti.follow(*CLASS[1:])
+    assert not warns()
+
+
+def test_a_second_account_is_mended_as_the_manual_says(course, lti):
+    robert = LtiMember(subject="r", role=lms.ROLE_STUDENT, display_name="Robert Ray", email="rr@example.edu")
+    lti.follow(robert)
+    erase(course, "robert.ray")
+    row = {"username": "bob", "display_name": "Bob", "role": lms.ROLE_STUDENT, "email": robert.email}
+    course.accepted("root", import_roster={"rows": [row]})
+    lti.follow(robert)
+    assert course.one("root", lms.KIND_USER, "bob").user.from_lms
 
 
 def test_an_update_from_an_older_read_does_nothing(course, lti):

@@ -4,6 +4,7 @@ from hashlib import sha256
 
 from bot.client import LtiConnection, LtiPlatform, NewLtiCourse, NewLtiPlatform
 from bot.commands.assignments.staff_tasks import staff_tasks
+from bot.replies.lms_course import offer_card
 from lms_cluster.errors import translatable
 from protos import lms_pb2 as lms
 from protos.command_pb2 import FollowLtiRoster, LtiLaunch, UpdateLtiScores
@@ -25,6 +26,10 @@ async def test_an_instructor_is_asked_to_choose_and_sees_what_has_not_arrived(cl
     launch.member.subject, launch.member.role = "t", lms.ROLE_INSTRUCTOR
     classroom._carry_out(b"", launch_by_lti=launch)
     number = (await root.get_only(LtiConnection)).offered.number
+    assert (
+        "3 students have no e-mail address"
+        in offer_card((await root.get_only(LtiConnection)).offered).text.plain
+    )
     await root.post("the-course", NewLtiCourse(number=number))
     assert await tasks() == ["Choose which grades the LMS gets"]
 

@@ -141,7 +141,11 @@ def test_a_member_without_a_fitting_role_or_with_a_disabled_account_is_refused(c
         ({"sourced_id": "04711"}, "noor", "LTI_ACCOUNT_UNPROVED"),
         ({"sourced_id": "4711", "email": "eve@example.edu"}, "LTI_ACCOUNT_UNPROVED", "LTI_ACCOUNT_UNPROVED"),
         ({"display_name": "Lee, Noor"}, "LTI_ACCOUNT_UNPROVED", "LTI_ACCOUNT_UNPROVED"),
-        ({"display_name": "Noor Lee", "email": "lee@example.edu"}, "noor.lee", "noor.lee"),
+        (
+            {"display_name": "Noor Lee", "email": "nl7@uni.edu"},
+            "LTI_ACCOUNT_UNPROVED",
+            "LTI_ACCOUNT_UNPROVED",
+        ),
         ({"role": INSTRUCTOR, **NOOR}, "noor.lee", "noor.lee"),
     ],
 )
@@ -161,12 +165,34 @@ def test_the_identifiers_of_a_linked_account_open_nothing(connected: Course) -> 
     assert launch(connected, "s2", browser="noor", **NOOR) == "OTHER_SUBJECT"
 
 
-def test_one_identifier_is_enough_if_nobody_else_in_the_course_has_it(registered: Course) -> None:
+@pytest.mark.parametrize(
+    ("other", "links", "new"),
+    [
+        ({"display_name": "Eve"}, {"s1": "noor"}, ["s2"]),
+        ({"display_name": "Noor Lee", "sourced_id": "5"}, {"s1": "noor"}, ["s2"]),
+        ({"sourced_id": "4711"}, {}, []),
+        ({"sourced_id": "4711", "email": "nl7@uni.edu"}, {}, []),
+        ({"display_name": "Noor Lee"}, {}, []),
+    ],
+)
+def test_one_identifier_is_enough_if_nobody_else_in_the_course_may_be_the_owner(
+    registered: Course, other: dict, links: dict, new: list
+) -> None:
+    """In Moodle, people can type any student number into their profile."""
     registered.sign_in("noor")
-    noor, eve = (LtiMember(subject=name, role=STUDENT, sourced_id="4711") for name in ("s1", "s2"))
+    members = [
+        LtiMember(subject="s1", role=STUDENT, sourced_id="4711"),
+        LtiMember(subject="s2", role=STUDENT, **other),
+    ]
     with registered.classroom.reading():
-        assert People().proved_links([noor], is_whole_course=True) == {"s1": "noor"}
-        assert People().proved_links([noor, eve], is_whole_course=True) == {}
+        matches = People().match(members, is_whole_course=True)
+    assert (matches.links, [each.subject for each in matches.new]) == (links, new)
+
+
+def test_who_has_another_address_in_the_lms_keeps_their_account(connected: Course) -> None:
+    connected.sign_in("noor")
+    assert launch(connected, "s1", browser="noor", display_name="Noor Lee", email="nl7@uni.edu") == "noor"
+    assert launch(connected, "s2", display_name="Noor Lee", email="nl8@uni.edu") == "noor.lee"
 
 
 def test_an_account_without_identifiers_is_linked_after_a_recent_sign_in(connected: Course) -> None:
@@ -178,6 +204,8 @@ def test_an_account_without_identifiers_is_linked_after_a_recent_sign_in(connect
     assert launch(connected, "s1", browser="ann", display_name="Ann") == launch(connected, "s1") == "ann"
     connected.accepted("ann", end_session={"others": True})
     assert launch(connected, "s1") == "LTI_ACCOUNT_UNPROVED"
+    connected.now_ms += HOUR_MS
+    assert launch(connected, "s1", browser="ann") == "SIGN_IN_NOT_RECENT"
 
 
 def test_the_next_person_at_a_computer_does_not_get_the_open_account(connected: Course) -> None:
@@ -213,6 +241,34 @@ def test_a_new_term_needs_its_own_course_and_past_students_can_still_read(connec
     assert launch(connected, "s2", at={"context_id": "c2"}) == "some.body"
     with connected.classroom.reading():
         assert [User.get_by_id(name).left_term for name in ("noor", "some.body")] == [1, 0]
+
+
+def test_staff_keep_their_way_in_until_the_new_term_has_a_course(connected: Course) -> None:
+    assert launch(connected, "t", INSTRUCTOR) == "some.body"
+    connected.accepted("grace", start_term={"name": "Spring", "starts": at(connected.now_ms + DAY_MS)})
+    assert (launch(connected, "t", INSTRUCTOR), launch(connected, "admin", INSTRUCTOR)) == (
+        "some.body",
+        "root",
+    )
+    assert (
+        launch(connected, "t")
+        == launch(connected, "t", INSTRUCTOR, at={"context_id": "c2"})
+        == "LTI_NO_COURSE"
+    )
+    for context_id, is_past in ("c1", True), ("c2", False):
+        assert launch(connected, "admin", INSTRUCTOR, "root", {"context_id": context_id}) == "offered"
+        assert connection(connected).offered.of_past_term == is_past
+    connect_course(connected, context_id="c2")
+    assert launch(connected, "t", INSTRUCTOR) == "LTI_OTHER_COURSE"
+
+
+def test_a_confirmation_gives_no_earlier_visitor_the_administrators_account(connected: Course) -> None:
+    assert launch(connected, "t", INSTRUCTOR) == "some.body"
+    connected.accepted("root", disconnect_lti={})
+    assert launch(connected, "visitor", INSTRUCTOR, "root") == "offered"
+    assert launch(connected, "t", INSTRUCTOR, "root") == "offered"
+    connected.accepted("root", connect_lti_course={"number": connection(connected).offered.number})
+    assert launch(connected, "visitor", INSTRUCTOR, display_name="Eve") == "eve"
 
 
 def test_everybody_has_their_account_again_after_a_mistaken_disconnection(connected: Course) -> None:
