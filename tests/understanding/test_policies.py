@@ -68,6 +68,20 @@ async def test_a_form_has_the_unfinished_rows_and_the_other_words(staff: Person,
     assert "“for seniors”" in _form(staff).note
 
 
+async def test_a_sentence_after_the_weights_is_shown_if_nothing_takes_it(staff: Person, say: Say) -> None:
+    weights = (
+        "Here is my plan. [groups.name: Labs] [groups.number: 40%], [groups.name: Exam] [groups.number: 60%]"
+    )
+    for gap, rule in (
+        (". ", "Improvement will be rewarded"),
+        ("\n", "I round up"),
+        ("; ", "effort counts too"),
+    ):
+        card = await say("set_weights", f"{weights}{gap}{rule}. Many thanks!")
+        assert f"“{rule}”" in card and "plan" not in card and "thanks" not in card
+        await staff.say("/cancel")
+
+
 async def test_an_offered_policy_keeps_its_unfinished_rows(staff: Person, say: Say) -> None:
     await say({"none": 0.4, "set_weights": 0.3, "weights": 0.3}, REPLACES)
     assert "Still missing: test · Weight (%)" in await staff.press("Change the course total")

@@ -12,7 +12,7 @@ from bot.core.declarations.meanings import Meaning, Reader, Sort
 from bot.core.i18n import _
 from bot.core.turn import form_rows
 from documents.language.name_search import Fit
-lazy from bot.understanding.tags import EXCEPT, Span
+lazy from bot.understanding.tags import EXCEPT, UNUSED, Span
 lazy from bot.understanding.values.items import assignments_in, titled
 lazy from bot.understanding.values.number_words import plain_number, read_number, read_percent, written
 lazy from bot.understanding.values.probes import Probe
@@ -27,6 +27,7 @@ _PARTS = (*_COLUMNS, "count", "each", "best", "points")
 _REST = "rest"
 _AND = re.compile(r" (?:and|und|&|\+) (?:(?:the|der|die|das) )?", re.IGNORECASE)
 _COUNT_BEFORE = re.compile(r"\b(?:the|your|their) ([2-9]|two|three|four) $", re.IGNORECASE)
+_SENTENCE = re.compile(r"(?:(?<=[.;!] )|(?<=\n))[^\W\d](?:[^.;!\n]|\.(?=\S))+")
 _CLAUSE_END = re.compile(r"[,;.\n]|\b(?:and|und|plus)\b")
 
 
@@ -35,7 +36,20 @@ async def with_listed_groups(probe: Probe, spans: list[Span]) -> list[Span]:
     groups, rules = ([span.part for span in spans if span.arg == arg] for arg in ("groups", "rules"))
     if groups and rules == ["name"] and "name" not in groups:
         spans = [replace(span, tag="groups.name") if span.arg == "rules" else span for span in spans]
-    return [_with_count(probe.source.text, span) for span in with_whole_rows(probe.source, spans)]
+    spans = [_with_count(probe.source.text, span) for span in with_whole_rows(probe.source, spans)]
+    return [*spans, *_unread_sentences(probe.source, spans)]
+
+
+def _unread_sentences(source: Source, spans: Sequence[Span]) -> list[Span]:
+    """What a syllabus says after its weights is a further rule, even if it has no name or number."""
+    place = source.place or range(len(source.text))
+    found = _SENTENCE.finditer(source.text, spans[0].end, place.stop) if spans else ()
+    return [
+        Span(UNUSED, *each.span())
+        for each in found
+        if each[0].count(" ") > 1
+        and all(span.end <= each.start() or each.end() <= span.start for span in spans)
+    ]
 
 
 def _with_count(text: str, span: Span) -> Span:
