@@ -2,6 +2,7 @@
 
 import time
 from collections.abc import Iterator, Mapping
+from copy import deepcopy
 from dataclasses import dataclass
 
 import numpy as np
@@ -18,8 +19,9 @@ GROUP_MIN = 24
 GROUPS_IN_STEP, GROUPS_SORTED = 3, 100
 """A group has messages of about one length, which need little padding. A step has several lengths."""
 ENCODER_RATE, FEATURES_RATE, OUTPUT_RATE = 1.2e-4, 1e-3, 2e-3
-CONTINUED_RATE_SHARE = 0.35
-"""The encoder of a trained tagger moves more slowly, so that it keeps what it knows."""
+REVISED_LAYERS = 2
+"""Of a trained tagger, only so many of the last layers learn."""
+SCRAMBLED_SHARE = 0.2
 SMOOTHING = 0.03
 TAGS_WEIGHT = 0.35
 """Of one word's tag, beside the intent of its request."""
@@ -49,6 +51,8 @@ class Cases:
     allowed_tags: NDArray[np.bool]
     shared_rows: Floats
     """The weights of each output are this sum of trained rows."""
+    known_outputs: NDArray[np.bool]
+    """Those that a trained tagger already has."""
 
 
 class Network(torch.nn.Module):
@@ -119,22 +123,31 @@ class Lessons:
             yield from groups[torch.randperm(GROUPS_SORTED)]
 
     def loss(self, network: Network, group: torch.Tensor) -> torch.Tensor:
-        losses, examples = self._losses(network, group), self._examples[group]
+        places = self._places(group)
+        return self._loss_of(self._outputs(network, group, places), group, places)
+
+    def _places(self, group: torch.Tensor) -> torch.Tensor:
+        """The rows of the messages' pieces, and -1 for padding."""
+        steps = torch.arange(int(self._lengths[group].max()))
+        return torch.where(steps < self._lengths[group, None], self._starts[group, None] + steps, -1)
+
+    def _outputs(self, network: Network, group: torch.Tensor, places: torch.Tensor) -> torch.Tensor:
+        ids, bits = self._pieces[places, :2].unbind(-1)
+        features = one_hot(self._last_commands[group] + 1, network.features.in_features + 1)[:, None, 1:]
+        features = features + pad(bits[..., None] & self._bits > 0, (0, features.shape[2] - len(self._bits)))
+        outputs: torch.Tensor = network(ids, features.float(), places >= 0)
+        return outputs
+
+    def _loss_of(self, outputs: torch.Tensor, group: torch.Tensor, places: torch.Tensor) -> torch.Tensor:
+        losses, examples = self._losses(outputs, group, places), self._examples[group]
         missed = MISSED_URGENCY * (losses.detach() - 0.5).clamp(0, 1)
         self._urgency[examples] = torch.maximum(missed, FADING * self._urgency[examples])
         return losses.mean()
 
-    def _losses(self, network: Network, group: torch.Tensor) -> torch.Tensor:
+    def _losses(self, outputs: torch.Tensor, group: torch.Tensor, places: torch.Tensor) -> torch.Tensor:
         """As in the chat, only the intents of the writer's role compete, and only the tags of the intent."""
-        places = torch.arange(int(self._lengths[group].max()))
-        is_piece = places < self._lengths[group, None]
-        ids, bits, request, tags, begins = self._pieces[
-            (self._starts[group, None] + places) * is_piece
-        ].unbind(-1)
+        request, tags, begins = self._pieces[places, 2:].unbind(-1)  # the last piece begins no word
         intents, intent_sets, tag_sets = self._requests[group].unbind(-1)
-        features = one_hot(self._last_commands[group] + 1, network.features.in_features + 1)[:, None, 1:]
-        features = features + pad(bits[..., None] & self._bits > 0, (0, features.shape[2] - len(self._bits)))
-        outputs = network(ids, features.float(), is_piece)
         begins_request, begins_span, of_intents, of_tags = outputs.split(
             [1, 1, self._allowed_intents.shape[1], self._allowed_tags.shape[1]], -1
         )
@@ -156,20 +169,51 @@ class Lessons:
         return (by_request * members.any(-1)).sum(1) + TAGS_WEIGHT * (by_word * members.sum(1)).sum(1)
 
 
+class Revision(Lessons):
+    """Holds a trained tagger to its earlier outputs, except for new examples. Scrambled messages stand in for
+    people's own wordings, whose readings would otherwise drift most."""
+
+    def __init__(self, cases: Cases, word_features: int, network: Network) -> None:
+        super().__init__(cases, word_features)
+        self._earlier = deepcopy(network).eval().requires_grad_(False)
+        self._is_familiar = ~torch.tensor(cases.unfamiliar)[self._examples]
+        self._known = torch.tensor(cases.known_outputs)
+        network.requires_grad_(False).bert.encoder.layer[-REVISED_LAYERS:].requires_grad_()
+        is_new_row = ~network.sums[self._known].any(0)
+        network.rows.requires_grad_().register_hook(lambda gradient: gradient * is_new_row[:, None])
+
+    def loss(self, network: Network, group: torch.Tensor) -> torch.Tensor:
+        places = self._places(group)
+        outputs = self._outputs(network, group, places)
+        drift = self._drift(outputs, group, places)
+        is_replaced = (torch.rand(places.shape) < SCRAMBLED_SHARE) & (places >= 0)
+        scrambled = torch.where(is_replaced, torch.randint_like(places, len(self._pieces)), places)
+        some = slice(len(group) // GROUPS_IN_STEP)
+        others = self._outputs(network, group[some], scrambled[some])
+        drift += self._drift(others, group[some], scrambled[some]) / GROUPS_IN_STEP
+        return self._loss_of(outputs, group, places) + drift
+
+    def _drift(self, outputs: torch.Tensor, group: torch.Tensor, places: torch.Tensor) -> torch.Tensor:
+        changes = (outputs - self._outputs(self._earlier, group, places))[..., self._known]
+        counts = (places >= 0) & self._is_familiar[group, None]
+        return (changes.square().mean(-1) * counts).sum() / (places >= 0).sum()
+
+
 def fine_tuned(
     weights: Mapping[str, Floats], cases: Cases, word_features: int, lessons_count: int
 ) -> dict[str, Floats]:
     """Learns from so many messages, which are drawn from the cases."""
     size = max(GROUP_MIN, lessons_count // (STEPS_MAX * GROUPS_IN_STEP))
     steps = max(1, lessons_count // (size * GROUPS_IN_STEP))
-    rate = ENCODER_RATE * (CONTINUED_RATE_SHARE if weights["classifier.weight"].any() else 1)
     torch.manual_seed(0)
     torch.set_flush_denormal(True)
     torch.set_float32_matmul_precision("high")
     with torch.accelerator.current_accelerator(check_available=True) or torch.device("cpu"):
-        network, lessons = Network(weights, cases.shared_rows).train(), Lessons(cases, word_features)
+        network = Network(weights, cases.shared_rows).train()
+        is_trained = cases.known_outputs.any()
+        lessons = Revision(cases, word_features, network) if is_trained else Lessons(cases, word_features)
         rates = [
-            {"params": [*network.bert.parameters(), *network.neighbours.parameters()], "lr": rate},
+            {"params": [*network.bert.parameters(), *network.neighbours.parameters()], "lr": ENCODER_RATE},
             {"params": network.features.parameters(), "lr": FEATURES_RATE},
             {"params": [network.rows], "lr": OUTPUT_RATE},
         ]

@@ -117,8 +117,10 @@ def first_weights(pieces: list[int], labels: Labels, earlier: Path | None) -> di
         ]
     for name in ("classifier.weight", "classifier.bias"):
         old_rows = dict(zip(map(frozenset, _outputs(old)), trained.pop(name), strict=True))
+        # A trained tagger gives most outputs a score far below 0, so a new one that began there would win.
+        usual = np.mean([*old_rows.values()], axis=0)
         for at, output in enumerate(_outputs(labels)):
-            weights[name][at] = old_rows.get(frozenset(output), 0)
+            weights[name][at] = old_rows.get(frozenset(output), usual)
     del trained["embeddings.word_embeddings.weight"]
     return weights | trained
 
@@ -188,7 +190,9 @@ def cases_of(
     arrays = (np.concatenate(pieces), np.array(rows, np.int32), np.array(requests, np.int32))
     new = _new_examples(earlier) if earlier else set()
     unfamiliar = np.array([example in new for example in examples])
-    return Cases(*arrays, unfamiliar, allowed_intents, allowed_tags, _shared_rows(labels)), phrases
+    old_outputs = _outputs(read_labels(earlier)) if earlier else []
+    known = np.array([output in old_outputs for output in _outputs(labels)])
+    return Cases(*arrays, unfamiliar, allowed_intents, allowed_tags, _shared_rows(labels), known), phrases
 
 
 def save(path: Path, tokenizer: Tokenizer, labels: Labels, weights: dict[str, Floats]) -> None:
