@@ -9,7 +9,7 @@ from documents.language.words import NEGATIONS, split
 
 _MARK = re.compile(
     r"\b(?:except(?: for)?|excluding|apart from|other than|(?:but|aber) (?:not|nicht)|au(?:ß|ss)er"
-    r"|(?P<but>but)) (?:the )?",
+    r"|but (?:don['’]?t|do not) (?!forget)\w+|(?P<but>but)) (?:the )?",
     re.IGNORECASE,
 )
 _LINK = re.compile(r"\W*(?:and|or|und|oder)?\W*", re.IGNORECASE)
