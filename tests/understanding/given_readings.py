@@ -54,5 +54,7 @@ async def say(person: Person, *requests: tuple[Intents, str]) -> str:
         marked.add(intent, text)
     with patch.object(Tagger, "read", return_value=marked) as read:
         shown = await person.say(marked.text)
-    assert read.call_count == 1
+    # An answer without values is read once more, without its dialog.
+    after = [call.args[1].last_command for call in read.call_args_list]
+    assert len(after) == 1 or (len(after) == 2 and after[0] and not after[1])
     return shown
