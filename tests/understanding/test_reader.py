@@ -110,7 +110,9 @@ async def test_a_card_takes_an_unsure_correction_but_no_second_request(staff: Pe
     assert "22 Nov" in await say(staff, ("extend", "extend it until [due: 22 nov]"))
     words = staff.state.dialog.words
     assert "could not tell what to change" in await say(staff, ("correction", "make it Thursday"))
-    assert "cancel first" in await say(staff, ("extend", "give [student: carmen] until [due: 23 nov]"))
+    assert "23 Nov" in await say(staff, ("extend", "give [student: carmen] until [due: 23 nov]"))
+    assert staff.state.dialog.words["student"] == "carmen"
+    await staff.press("Go back to it")
     assert staff.state.dialog.words == words
 
 
