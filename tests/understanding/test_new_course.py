@@ -203,3 +203,27 @@ async def test_a_series_gets_a_date_for_each_member(staff: Person, say: Say) -> 
         found = re.findall(r"“([^”]+)”\?.*?(\d+ (?:Nov|Dec))", card, re.DOTALL)
         assert ", ".join(map(" ".join, found)) == members, card
         await staff.say("/cancel")
+
+
+@pytest.mark.slow
+async def test_a_title_in_several_parts_is_one_title(staff: Person, say: Say) -> None:
+    for gap in (", ", ": ", " - ", " "):
+        await say("change_course.title", f"this is [title: GEO 12]{gap}[title: Rivers], [title: Fall 2031]")
+        dialog = staff.state.dialog
+        assert (dialog.words["title"], dialog.batch) == (f"GEO 12{gap}Rivers, Fall 2031", None)
+        await staff.say("/cancel")
+
+
+@pytest.mark.slow
+async def test_points_for_everybody_else_replace_no_grade_and_no_excuse(staff: Person, say: Say) -> None:
+    await staff.say("/excuse A1 freya")
+    await staff.press("Confirm")
+    for rest in ("[submission.student=all: everyone] else", "[submission.student=all: all the others]"):
+        card = await say("grade", f"give {rest} [points: 9] for [submission.assignment: hw1]")
+        assert "Dmitri" in card and "Emeka" in card
+        assert not re.search("Amara|Bilal|Carmen|Freya|did not use", card), card
+        await staff.say("/cancel")
+    card = await say(
+        "grade", "give [submission.student=all: everyone] [points: 9] for [submission.assignment: hw1]"
+    )
+    assert "Amara" in card

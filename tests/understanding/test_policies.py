@@ -141,6 +141,7 @@ async def test_a_whole_scale_replaces_the_usual_one(staff: Person, say: Say) -> 
         (f"{first}, A 93, …, B 83, B- 80, C 73, C- 70, D+ 62, {last}", "A+ 96; A 93; A- 90; B+ 87; B 83"),
         (f"{first}-100\nB | 95.9 – 80\n{last}-79\nF below 55", "A+ 96; B 80; D 55; F 0"),
         (f"{first}, {last}, and under [scale.number: 55] is an [scale.name: E]", "A+ 96; D 55; E 0"),
+        (f"{first} or so, {last} or so, [scale.name: F below] [scale.number: 50]", "A+ 96; D 55; F 0"),
         ("a [scale.plain=yes: ten-point] scale", "A 90; B 80; C 70; D 60; F 0"),
     ):
         await say("set_letters", marked)

@@ -10,6 +10,7 @@ from bot.client import GradeGroup
 from bot.commands.chat.model_consent import switch_buttons
 from bot.commands.course import details, lms, lms_grades, router
 from bot.commands.course.terms import CURRENT, latest_term_name, past_term_named, term_label
+from bot.commands.course.title_sentences import with_one_title
 from bot.commands.routing import menu_button
 from bot.core.blocks import Listing, Row
 from bot.core.command import Present
@@ -63,6 +64,7 @@ async def _preview(chat: Chat, values: CourseArgs) -> Reply | None:
         when=N_("Asks for confirmation before it changes the title or the time zone."),
     ),
     label=N_("Settings"),
+    sentence_tags=with_one_title,
 )
 async def course_settings(chat: Chat, values: CourseArgs) -> Reply:
     """A button for each setting would fill a phone's screen, so the first card has one for each group."""

@@ -9,6 +9,7 @@ lazy from bot.understanding.values.changes import NEAR_CHARACTERS, TO
 lazy from bot.understanding.values.number_words import POINTS
 lazy from bot.understanding.values.probes import Probe
 
+_ELSE = re.compile(r" (?:else|anderen|übrigen)\b", re.IGNORECASE)
 _HALF_POINT = re.compile(
     r"(?P<amount>half a) (?:point|mark)\b(?: (?:(?P<more>more|extra)|(?P<less>less|off)))?", re.IGNORECASE
 )
@@ -17,7 +18,14 @@ _HALF_POINT = re.compile(
 async def with_differences(probe: Probe, spans: list[Span]) -> list[Span]:
     text = probe.source.text
     spans = [span for span in spans if (span.arg, probe.source.typed(span)) != ("points", "+")]
+    spans = [_with_else(text, span) for span in spans]
     return [_as_difference(text, span) for span in _with_half_point(text, _without_deductions(text, spans))]
+
+
+def _with_else(text: str, span: Span) -> Span:
+    """Points for "everybody else" are not for everybody."""
+    found = _ELSE.match(text, span.end) if span.fixed == "all" else None
+    return replace(span, end=found.end()) if found else span
 
 
 def _without_deductions(text: str, spans: list[Span]) -> list[Span]:

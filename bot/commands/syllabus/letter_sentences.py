@@ -19,6 +19,7 @@ lazy from bot.understanding.values.tables import row_named
 _ROW_TAGS = ("scale.name", "scale.number")
 _LETTER = re.compile(r"[A-F][+-]?", re.IGNORECASE)
 _LETTER_BEFORE = re.compile(r"\b[A-F][+-]?\W*(?:from |ab )?$")
+_BELOW = re.compile(r" (?:is )?(?:below|under|unter)$", re.IGNORECASE)
 _ROW_END = re.compile(r"[;\n]|[,.](?!\d)|$")
 _LEFT_OUT = re.compile(r", *(?:…|\.\.\.)")
 _LOWEST_LETTER = re.compile(
@@ -76,7 +77,8 @@ def _said(slot: Slot, table: Mapping[str, str]) -> dict[str, str]:
     for record in said:
         words = {part: slot.word(span) for part, (span,) in record.items()}
         ends = re.split(r"(?<=[\d%]) ?[-–] ?(?=\d)", words.get("number", "0" if record is said[-1] else ""))
-        rows.append((words.get("name", ""), min(map(plain_number, ends), key=_border)))
+        name, is_last = _BELOW.subn("", words.get("name", ""))
+        rows.append((name, "0" if is_last else min(map(plain_number, ends), key=_border)))
     if len(rows) > 1 and rows[-1][1] == rows[-2][1]:  # "D from 45, and E below 45"
         rows[-1] = rows[-1][0], "0"
     if len(dict(rows)) < len(rows):  # only one number of each letter has a row

@@ -9,7 +9,7 @@ from bot.arguments.all_assignments import ALL
 from bot.arguments.days import day_of
 from bot.arguments.titles import id_or_title_start
 from bot.arguments.weeks import week_named, week_of
-from bot.client import Material, Submission
+from bot.client import Grade, Material, Submission
 from bot.core.dates import elapsed
 from bot.core.declarations.understanding import Suitability
 from bot.core.messages import Role
@@ -29,6 +29,7 @@ from documents.language.person_names import people_like
 from documents.language.words import content_words, folded, split, stem
 
 DESCRIPTIONS = ("student", "assignment", "material", "topic", "date", "week", "kind", "register", "section")
+_THE_REST = re.compile(r"\b(?:else|others?|rest|remaining|anderen|übrigen)\b", re.IGNORECASE)
 _TIMELY = (Suitability.EXPECTED, Suitability.FITS)
 
 
@@ -402,9 +403,18 @@ async def _work(slot: Slot) -> list[str]:
         return slot.give_up() or slot.unclear()
     found = []
     for ids in fits or [[assignment] if assignment else []]:
-        for student in students or [""]:
+        graded = await _graded_before(slot, ids, students)
+        for student in [each for each in students if each not in graded] or [""]:
             found += await _work_of(slot, ids, student) or slot.give_up() or slot.unclear()
     return found
+
+
+async def _graded_before(slot: Slot, ids: Sequence[str], students: Sequence[str]) -> set[str]:
+    """Whom points for "everybody else" leave out: those who have a grade or an excuse for this assignment."""
+    said = (slot.typed(span) for span in slot.spans if (span.part, span.fixed) == ("student", "all"))
+    if not (any(map(_THE_REST.search, said)) and len(ids) == 1 and slot.job.command.arg("points")):
+        return set()
+    return {grade.student for grade in await slot.chat.lms.get_for(Grade, students, assignment_id=ids[0])}
 
 
 async def work_parts(slot: Slot, work: str) -> tuple[str, str]:
