@@ -45,9 +45,11 @@ def _for_canvas(book: Gradebook) -> tuple[OutgoingFile, list[str]]:
 def _for_moodle(book: Gradebook) -> tuple[OutgoingFile, list[str]]:
     rows = campus_files.moodle_table(book)
     advice = _(
-        "In Moodle, open Grades, Import, CSV file. Map a column such as Username to the same field, and "
+        "In Moodle, open Grades, Import, CSV file. Map the column “{key}” to the same field, and "
         "each assignment to a grade item with the same maximum. “{column}” needs one with 100 points and "
         "the weight 0. Excused work has no grade.",
+        # An account that came through a link or an invitation has a user name that Moodle does not know.
+        key="Email address" if "Email address" in rows[0] else "Username",
         column=TOTAL,
     )
     notes = [advice, *_cleared(rows, book, "Moodle")]
@@ -78,5 +80,7 @@ def _for_registrar(book: Gradebook, released: Gradebook) -> tuple[OutgoingFile, 
             sum(not each.sourced_id for each in book.students),
         ),
     ]
+    if not book.has_letters:
+        notes.append(_("The course has no letter grades, so the final grade is empty. Set them in /letters."))
     content = workbooks.write_workbook(_("Gradebook"), rows)
     return OutgoingFile("final-grades.xlsx", workbooks.MEDIA_TYPE, content), notes

@@ -23,6 +23,11 @@ CHECKED_BYTES_MAX = 2 * 1024 * 1024
 
 _CLUTTER = re.compile(r"\.DS_Store|\._.*|Thumbs\.db|desktop\.ini|.*~|#.*#|.*\.(?:pyc|swp)", re.IGNORECASE)
 _IMPORTS_SHOWN = 20
+_NOTEBOOK_TOOLS: dict[TestKind | None, set[str]] = {
+    TestKind.NBGRADER: {"nbgrader", "ipykernel"},
+    TestKind.OTTER: {"otter", "ipykernel"},
+}
+"""Neither tool installs the kernel in which it runs a notebook."""
 _NO_DATE = datetime(1980, 1, 1, tzinfo=UTC)
 
 
@@ -63,11 +68,12 @@ def missing_imports(
     )
     used = below(root, tree) or tree
     imported = libraries_of({path: used[path] for path in own_files(used, "")}, [*tree, *students])
+    imported |= _NOTEBOOK_TOOLS.get(settings.exercise.kind if settings.exercise else None, set())
     if not modules or not (names := sorted(imported.difference(modules))):
         return []
     return [
         _(
-            "Warning: your files import {names}, which the environment does not have. Add the packages "
+            "Warning: your tests import {names}, which the environment does not have. Add the packages "
             "with ./cluster.sh runner PACKAGE on the server, or ask your IT support.",
             names=label(", ".join(names[:_IMPORTS_SHOWN])),
         )

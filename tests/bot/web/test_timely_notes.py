@@ -262,8 +262,10 @@ async def test_without_weights_no_system_gets_a_total_that_leaves_out_missing_wo
     for assignment in ("A1", "A2"):
         await confirm(grace, f"/release {assignment}", "Release")
     room.ahead_seconds = 2 * HOUR
-    assert [row[2] for row in (await exported(grace, "registrar"))[1]] == ["60", "", ""]
-    assert [row[-1] for row in (await exported(grace, "moodle"))[1]] == ["60", ""]
+    text, rows = await exported(grace, "registrar")
+    assert [row[2] for row in rows] == ["60", "", ""] and "no letter grades" in text
+    text, rows = await exported(grace, "moodle")
+    assert [row[-1] for row in rows] == ["60", ""] and "Map the column “Username”" in text
 
 
 async def test_totals_for_other_systems_and_the_registrar_have_only_released_grades(room):

@@ -138,7 +138,11 @@ async def test_the_card_names_the_imports_that_the_environment_lacks(lab: Lab) -
     }
     files = [lab.grace.attach("tests.zip", zipped(tree))]
     card = await _settings_question(lab.grace, defaultdict(lambda: None, assignment="A1", files=files))
-    assert "your files import pandas, scipy, which the environment does not have" in card.text.plain
+    assert "your tests import pandas, scipy, which the environment does not have" in card.text.plain
+    notebook = '{"cells": [{"cell_type": "code", "source": "g = otter.Notebook()"}], "metadata": {}}'
+    files = [lab.grace.attach("tests.zip", zipped({"lab.ipynb": notebook, "tests/q1.py": "test = {}"}))]
+    card = await _settings_question(lab.grace, defaultdict(lambda: None, assignment="A1", files=files))
+    assert "your tests import ipykernel, otter, which" in card.text.plain
 
 
 async def test_a_report_in_which_all_pass_promises_no_full_points(lab: Lab) -> None:

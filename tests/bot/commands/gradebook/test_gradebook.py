@@ -14,6 +14,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot.client import CourseTotal, User
+from bot.commands.gradebook.campus_exports import _for_moodle
 from bot.content.tables import csv_files
 from bot.content.tables.campus_files import canvas_table, moodle_table, only_graded, registrar_table
 from bot.content.tables.csv_files import ROWS_MAX, BadSheet
@@ -71,6 +72,12 @@ def test_moodle_gets_only_numbers_and_no_ids_with_gaps() -> None:
         ["linus", "Linus", "", "", ""],
     ]
     assert [each.score_hundredths for each in read(content).grades] == [1350, 700]
+
+
+def test_moodle_matches_students_by_their_addresses_if_all_have_one() -> None:
+    for address, key in (("ada@example.org", "Email address"), ("", "Username")):
+        of = replace(BOOK, students=[replace(each, email=address) for each in BOOK.students])
+        assert f"Map the column “{key}”" in _for_moodle(of)[1][0]
 
 
 def test_the_registrar_gets_numbers_and_names_as_text() -> None:
