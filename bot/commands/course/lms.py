@@ -32,7 +32,7 @@ from protos.limits import LTI_REGISTRATION_DAYS, NAME_CHARACTERS_MAX
 from protos.rules.lti import KEYS_PATH, LOGIN_PATH, REGISTRATION_PATH
 
 CODE_BYTES = 24
-_OPEN_LINK = N_("Add Homeroom to your course in the LMS. Then open that link in this browser.")
+_OPEN_LINK = N_("Add Homeroom to your course in the LMS. Then open it from that course, in this browser.")
 STEP = ButtonOption("lms")
 """Its value is "show", "register", "disconnect", or the number of the course to connect."""
 

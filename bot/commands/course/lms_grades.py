@@ -17,6 +17,7 @@ _CHOICES = {
     LtiGrades.TOTAL: N_("Only the total"),
     LtiGrades.NOTHING: N_("No grades"),
 }
+_SENDING = (LtiGrades.ASSIGNMENTS, LtiGrades.TOTAL)
 CHOICE = ButtonOption(OPTION, arguments.one_of(SHOW, *(each.value for each in _CHOICES)))
 
 
@@ -25,6 +26,17 @@ async def rows(chat: Chat) -> list[Row]:
         return []
     chosen = str(_CHOICES[exchange.grades or LtiGrades.NOTHING])
     return [Row(_("Grades for the LMS"), [chosen], actions=[exchange_button()], action_label=_("Open"))]
+
+
+async def preview(chat: Chat, word: str) -> Reply | None:
+    """Another choice clears the grades that were sent."""
+    exchange = await chat.lms.get_first(LtiExchange) if chat.roles & INSTRUCTORS else None
+    if exchange is None or exchange.grades not in _SENDING or word in (SHOW, exchange.grades.value):
+        return None
+    return card(
+        _("Clear the grades that were sent to the LMS?"),
+        _("Grades for the LMS: {choice}", choice=_CHOICES[LtiGrades(word)]),
+    )
 
 
 async def run(chat: Chat, word: str) -> Reply:
@@ -59,5 +71,4 @@ def _progress(exchange: LtiExchange, *, is_new: bool) -> list[str]:
         return [_("Saved. The LMS is updated in a moment.")]
     if count := exchange.waiting - sum(each.count for each in exchange.failures):
         return [ngettext("{count} grade is being sent.", "{count} grades are being sent.", count)]
-    sends = exchange.grades in (LtiGrades.ASSIGNMENTS, LtiGrades.TOTAL)
-    return [_("No grade is waiting.")] if sends and not exchange.waiting else []
+    return [_("No grade is waiting.")] if exchange.grades in _SENDING and not exchange.waiting else []

@@ -38,6 +38,8 @@ async def _present(chat: Chat, values: CourseArgs) -> Present | None:
 
 
 async def _preview(chat: Chat, values: CourseArgs) -> Reply | None:
+    if word := values["lmsgrades"]:
+        return await lms_grades.preview(chat, word)
     return await (lms.preview if lms.is_meant(values) else details.preview_details)(chat, values)
 
 

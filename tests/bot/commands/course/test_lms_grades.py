@@ -1,9 +1,11 @@
 """The choice of the grades for the LMS, and the card of those that have not arrived."""
 
+from collections import defaultdict
 from hashlib import sha256
 
 from bot.client import LtiConnection, LtiPlatform, NewLtiCourse, NewLtiPlatform
 from bot.commands.assignments.staff_tasks import staff_tasks
+from bot.commands.course.settings import _preview
 from bot.replies.lms_course import offer_card
 from lms_cluster.errors import translatable
 from protos import lms_pb2 as lms
@@ -16,6 +18,9 @@ URL = "https://lms.example.edu"
 async def test_an_instructor_is_asked_to_choose_and_sees_what_has_not_arrived(classroom, chat):
     async def tasks() -> list[str]:
         return [each.line for each in await staff_tasks(grace, []) if "LMS" in each.line]
+
+    async def asked(word: str):
+        return await _preview(grace, defaultdict(lambda: None, lmsgrades=word))
 
     grace, token = await chat("grace"), classroom.open_session("root")
     assert await tasks() == []
@@ -33,7 +38,11 @@ async def test_an_instructor_is_asked_to_choose_and_sees_what_has_not_arrived(cl
     await root.post("the-course", NewLtiCourse(number=number))
     assert await tasks() == ["Choose which grades the LMS gets"]
 
+    assert await asked("total") is None
     chosen = await grace.run("course", lmsgrades="total")
+    assert [await asked(word) for word in ("show", "total")] == [None, None]
+    for word in "nothing", "assignments":
+        assert "Clear the grades that were sent" in (await asked(word)).text.plain
     assert labels(chosen) == ["Each assignment", "No grades", "Refresh", "Settings"]
     assert await tasks() == []
 
