@@ -148,8 +148,8 @@ class Lessons:
         """As in the chat, only the intents of the writer's role compete, and only the tags of the intent."""
         request, tags, begins = self._pieces[places, 2:].unbind(-1)  # the last piece begins no word
         intents, intent_sets, tag_sets = self._requests[group].unbind(-1)
-        begins_request, begins_span, of_intents, of_tags = outputs.split(
-            [1, 1, self._allowed_intents.shape[1], self._allowed_tags.shape[1]], -1
+        begins_request, begins_span, of_intents, of_tags = torch.split(
+            outputs, [1, 1, self._allowed_intents.shape[1], self._allowed_tags.shape[1]], -1
         )
 
         members = (request[:, None] == torch.arange(2)[:, None]).float()
@@ -179,8 +179,8 @@ class Revision(Lessons):
         self._is_familiar = ~torch.tensor(cases.unfamiliar)[self._examples]
         self._known = torch.tensor(cases.known_outputs)
         network.requires_grad_(False).bert.encoder.layer[-REVISED_LAYERS:].requires_grad_()
-        is_new_row = ~network.sums[self._known].any(0)
-        network.rows.requires_grad_().register_hook(lambda gradient: gradient * is_new_row[:, None])
+        network.rows.requires_grad_()
+        network.sums[:, network.sums[self._known].any(0)] = 0  # no known output has a row that learns
 
     def loss(self, network: Network, group: torch.Tensor) -> torch.Tensor:
         places = self._places(group)
