@@ -85,14 +85,7 @@ class Checks:
         shown: Cells = {}
         for rows in tables(await self._staff.do(f"/gradebook {form}")):
             shown |= _cells(rows, key, {"Homeroom total": PERCENT})
-        drafts = {
-            (student, work.title)
-            for work in self._model.works
-            for student in self._model.students
-            if work.grade(student, View.STAFF) != work.grade(student, View.STUDENT)
-        }
-        released = self._scores(View.STUDENT, excused=excused)
-        right = {place: score for place, score in released.items() if place not in drafts}
+        right = self._scores(View.STUDENT, excused=excused)
         for student in {student for student, _ in right}:
             right[student, PERCENT] = number(self._model.result(student, View.STUDENT).percent)
         self._compare(f"/gradebook {form}", shown, right)

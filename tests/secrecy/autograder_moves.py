@@ -122,5 +122,5 @@ def change_runner(story: Story) -> None:
 
 @move()
 def record_environments(story: Story) -> None:
-    named = {"name": story.mark(is_staff), "description": story.mark(is_staff)}
+    named = {field: story.mark(is_staff) for field in ("name", "description", "modules")}
     story.send("record_environments", token_sha256=token("runner"), environments=[named])

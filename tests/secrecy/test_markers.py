@@ -27,6 +27,7 @@ NO_TEXT = re.compile(
     r"|NewCourseDetails\.time_zone"  # a name of the tz database
     r"|Command\.approved_files|NewTerm\.solutions"  # digests
     r"|Draft(Change|Entry)\.(key|removed|order)"
+    r"|Lti(Platform|Launch|Member|Score)\..*|FollowLtiRoster\.dropped"  # see NOT_PLAYED
     r"|BucketMark\.(name|gone)"  # random digits that the leader chooses
     r"|NewTeamMembership\.resolved_names|RecordMail\.cause|NewAnnouncement\.without_work|HoldLease\.name"
     r"|.*\.merge_into|(NewClaim|NewPieceGrade)\.part|MarkPlace\.name|Exercise\.folders"
