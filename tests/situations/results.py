@@ -20,6 +20,7 @@ from bot.client import (
     StudentList,
     TeamRatings,
 )
+from lms_cluster.classroom.lti.scores import changed_scores
 from protos import lms_pb2 as lms
 from storage.state.models.log import Event
 from tests.situations.room import Room
@@ -76,6 +77,7 @@ class Results:
         await self._attendance()
         await self._gradebook()
         await self._reminders()
+        await self._campus_lms()
 
     async def _totals_and_minimums(self) -> None:
         for row in (await self._room.client().get_only(StudentList, selection=Selection())).rows:
@@ -156,6 +158,17 @@ class Results:
             self._add("reviews", "Reviewing", student, cells["Reviewing"])
             for register in ("Lectures", "Labs"):
                 self._add("attendance", f"{register} grade", student, cells[f"Attendance: {register}"])
+
+    async def _campus_lms(self) -> None:
+        titles = {each.id: each.title for each in await self._room.client().get_all(Assignment)}
+        classroom = self._room.classroom
+        for choice in lms.LTI_GRADES_ASSIGNMENTS, lms.LTI_GRADES_TOTAL:
+            classroom.connect_campus_course(choice, "grace")
+            with classroom.reading():
+                scores = changed_scores(0, int(self._room.clock.time.timestamp() * 1000))
+            for each in scores:
+                value = "EX" if each.is_excused else number(each.score if each.maximum else None)
+                self._add("campus LMS", titles.get(each.resource_id, each.resource_id), each.student, value)
 
     async def _reminders(self) -> None:
         """From the stored events, because a disabled student cannot read theirs."""

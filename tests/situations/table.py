@@ -201,6 +201,28 @@ FEATURES = {
         rita  A        8      8      6        10        10         20    45      72 B    met
         """,
     ),
+    # What its gradebook gets with "Each assignment", and with "The total".
+    "campus LMS": Feature(
+        ("lti",),
+        """
+              Essay  Sheet  Project  Exam  Retake  total
+        olga  8      8      8        40    -       84
+        fay   8      8      8        24    -       58
+        eva   EX     8      EX       EX    -       80
+        eli   EX     8      6        EX    40      70
+        lars  -|EX   8      -|EX     40    -       80
+        mia   8      8      9        40    -       85
+        moe   8      8      9        40    -       85
+        max   8      7      9        40    -       84
+        meg   8      0      9        40    -       77
+        dan   -      -      -        -     -       -
+        dee   -      -      -        -     -       -
+        tom   8      8      6        40    -       80.1
+        tia   8      8      9        40    -       85
+        xia   8      -      9        40    -       85
+        rita  8      8      6        20    45      72
+        """,
+    ),
 }
 
 WITHOUT_A_ROW = {

@@ -19,6 +19,7 @@ from google.protobuf.message import Message
 
 from bot.client import LmsClient
 from lms_cluster.api.auth import Passwords, digest, new_token
+from lms_cluster.classroom.lti.connection import connected_course
 from lms_cluster.classroom.scheduled_work import scheduled_commands
 from lms_cluster.classroom.state_machine import apply_command
 from lms_cluster.config import DEFAULT_LIMITS, ClusterConfig, HourlyLimits, MailConfig, SignInConfig
@@ -33,6 +34,8 @@ from protos.command_pb2 import (
     ConnectProvider,
     CreateSession,
     EndSession,
+    LtiLaunch,
+    LtiMember,
     Outcome,
     ProviderIdentity,
     SwitchMail,
@@ -189,6 +192,22 @@ class SoloClassroom:
         session = digest(self.open_session(username))
         self._carry_out(session, connect_provider=ConnectProvider(identity=identity))
 
+    def connect_campus_course(self, grades: lms_pb2.LtiGrades.ValueType, instructor: str) -> None:
+        """Without a platform: scores are owed, and never sent. A later call only changes the choice."""
+        with self.reading():
+            is_connected = connected_course() is not None
+        if not is_connected:
+            session = digest(self.open_session(self._administrator))
+            names = {"issuer": "https://lms.example.edu", "client_id": "7"}
+            urls = dict.fromkeys(["authorization_url", "token_url", "keys_url"], names["issuer"])
+            self._carry_out(session, connect_lti_platform=lms_pb2.NewLtiPlatform(platform=names | urls))
+            member = LtiMember(subject="teacher", role=lms_pb2.ROLE_INSTRUCTOR)
+            launch = LtiLaunch(**names, member=member, session_sha256=session, context_id="c")
+            offer = self._carry_out(b"", launch_by_lti=launch)
+            self._carry_out(session, connect_lti_course=lms_pb2.NewLtiCourse(number=offer.index))
+        session = digest(self.open_session(instructor))
+        self._carry_out(session, choose_lti_grades=lms_pb2.NewLtiGrades(grades=grades))
+
     def open_session(self, username: str) -> str:
         """Returns the token. Faster than a sign-in."""
         token = new_token()
@@ -239,7 +258,7 @@ class SoloClassroom:
             command.MergeFrom(scheduled)
             self._raft_node.apply(command)
 
-    def _carry_out(self, token_sha256: bytes, **data: Message) -> None:
+    def _carry_out(self, token_sha256: bytes, **data: Message) -> lms_pb2.PostResponse:
         """Raises ValueError for what the classroom refuses."""
         command = new_command(secrets.token_hex(16), token_sha256)
         for kind, message in data.items():
@@ -247,6 +266,7 @@ class SoloClassroom:
         outcome = Outcome.FromString(self._raft_node.apply(command).response)
         if outcome.HasField("refused"):
             raise ValueError(outcome.refused.message)
+        return outcome.accepted
 
     def _time(self) -> float:
         return self._now().timestamp()
