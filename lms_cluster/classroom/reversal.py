@@ -14,18 +14,18 @@ from google.protobuf.message import Message
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.effect import Effect
 from lms_cluster.classroom.operations import COMMANDS, register
+from lms_cluster.classroom.rules_versions import FULL_WEEK_VERSION
 from lms_cluster.classroom.times import DAY_MS
 from lms_cluster.errors import LmsError, lms_error
 from protos import lms_pb2 as lms
 from protos.limits import UNDO_DAYS
 from storage.state.connection import PARAMETER, CompiledStatement, insert_of
-from storage.state.models.undo import ReplacedContent, Reversal
-from storage.state.sets import among, records
+from storage.state.models.undo import ChangedValue, ReplacedContent, Reversal, value_name
+from storage.state.sets import among, insert_rows, records
 
-ENTRIES_MAX = 100_000
-"""A write can be undone for this many log entries, as long as a retry of it gets its outcome."""
 LIFETIME_MS = UNDO_DAYS * DAY_MS
-
+_EARLIER_ENTRIES_MAX = 100_000
+"""Before FULL_WEEK_VERSION, an undo also ended after this many log entries."""
 
 _insert = CompiledStatement(insert_of(Reversal))
 _delete_expired, _delete_expired_contents = (
@@ -156,12 +156,20 @@ def store_reversal(command: str, request_id: str, changes: Sequence[Change], con
     """Returns its id. The log index alone could name another write after the restore of a backup."""
     undo_id = hashlib.sha256(f"{context.index} {request_id}".encode()).hexdigest()[:16]
     rows = [(kind.name, [(key, earlier[key], new[key]) for key in earlier]) for kind, earlier, new in changes]
-    expired = context.index - ENTRIES_MAX, context.now_ms - LIFETIME_MS
+    expired = last_expired(context)
     if _delete_expired.run(*expired):
         _delete_expired_contents.run(*expired)
     encoded = json.dumps(rows, separators=(",", ":"))
     _insert.run(context.index, undo_id, context.author.username, command, encoded, context.now_ms, False)
+    names = {value_name(kind.name, key) for kind, earlier, _ in changes for key in earlier}
+    insert_rows([ChangedValue.name, ChangedValue.reversal], [(name, context.index) for name in sorted(names)])
     return undo_id
+
+
+def last_expired(context: ApplyContext) -> tuple[int, int]:
+    """The log index and the time up to which writes can no longer be undone."""
+    index = 0 if context.version >= FULL_WEEK_VERSION else context.index - _EARLIER_ENTRIES_MAX
+    return index, context.now_ms - LIFETIME_MS
 
 
 def reversals_with(undo_ids: Sequence[str]) -> list[Reversal]:

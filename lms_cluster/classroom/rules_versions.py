@@ -263,3 +263,5 @@ MODULES_VERSION: Final = 16
 """A runner names the Python modules of each environment."""
 LTI_VERSION: Final = 16
 """The university's LMS can be connected."""
+FULL_WEEK_VERSION: Final = 16
+"""A write can be undone for its seven days, however many log entries follow it."""

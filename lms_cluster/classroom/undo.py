@@ -1,9 +1,6 @@
 """Undoes recent writes of the author, unless somebody has changed one of their values since."""
 
-import json
 from collections.abc import Iterator
-
-from peewee import fn
 
 from lms_cluster.classroom.audit import note_undone
 from lms_cluster.classroom.context import ApplyContext
@@ -12,13 +9,13 @@ from lms_cluster.classroom.names import shown_names
 from lms_cluster.classroom.operations import COMMANDS, command
 from lms_cluster.classroom.people.accounts import ACCOUNT_EVENTS
 from lms_cluster.classroom.permissions import ADMINISTRATOR, STAFF
-from lms_cluster.classroom.reversal import ENTRIES_MAX, LIFETIME_MS, Change, reversals_with, stored_changes
+from lms_cluster.classroom.reversal import Change, last_expired, reversals_with, stored_changes
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from storage.state.events import drop_events_of_entry, entry_has_events
-from storage.state.models.undo import Reversal
+from storage.state.models.undo import ChangedValue, Reversal, value_name
 from storage.state.retractions import items_of_entry
-from storage.state.sets import records
+from storage.state.sets import among, values
 
 
 @command(
@@ -61,12 +58,13 @@ def _own_reversals(data: lms.NewUndo, context: ApplyContext) -> list[Reversal]:
     """Raises LmsError INVALID_FIELD, UNDO_EXPIRED, ALREADY_UNDONE."""
     if not data.undo_ids:
         raise invalid_field("undo_ids", "EMPTY")
+    expired_index, expired_ms = last_expired(context)
     reversals = [
         each
         for each in reversals_with(data.undo_ids)
         if each.author == context.author.username
-        and each.log_index > context.index - ENTRIES_MAX
-        and each.time_ms > context.now_ms - LIFETIME_MS
+        and each.log_index > expired_index
+        and each.time_ms > expired_ms
     ]
     if len(reversals) != len(set(data.undo_ids)):
         raise lms_error("UNDO_EXPIRED")
@@ -77,17 +75,12 @@ def _own_reversals(data: lms.NewUndo, context: ApplyContext) -> list[Reversal]:
 
 def _require_no_later_write(reversal: Reversal, change: Change, context: ApplyContext) -> None:
     """A colleague who has changed a value and changed it back has decided for it too. Raises LmsError."""
-    later = Reversal.select().where(
-        Reversal.log_index > reversal.log_index,
-        ~Reversal.is_undone,
-        fn.INSTR(Reversal.changes, json.dumps(change.kind.name)) > 0,
+    is_same = among(ChangedValue.name, (value_name(change.kind.name, key) for key in change.earlier))
+    later = ChangedValue.select(ChangedValue.reversal).where(
+        is_same, ChangedValue.reversal > reversal.log_index
     )
-    authors = [
-        each.author
-        for each in records(later.order_by(Reversal.log_index))
-        for kind, earlier, _ in stored_changes(each)
-        if kind is change.kind and not earlier.keys().isdisjoint(change.earlier)
-    ]
+    writes = Reversal.select(Reversal.author).where(Reversal.log_index.in_(later), ~Reversal.is_undone)
+    authors = values(writes.order_by(Reversal.log_index))
     if others := [each for each in authors if each != context.author.username]:
         raise change.kind.changed_since(shown_names(others)[others[-1]])
     if authors:

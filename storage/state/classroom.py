@@ -26,6 +26,7 @@ from storage.snapshots import (
 )
 from storage.sqlite import empty_wal, vacuum
 from storage.state import blobs, thread_index
+from storage.state.cached_selects import SelectCache
 from storage.state.connection import (
     CHECKPOINT_SECONDS_MAX,
     ConnectionPool,
@@ -132,6 +133,7 @@ class Classroom:
 
     _writer: SqliteDatabase
     _readers: ConnectionPool
+    _cache: SelectCache
     _progress: Progress
     _moved_up_to: bytes | None
     """The last chunk whose content has left the database. None if all have."""
@@ -205,6 +207,7 @@ class Classroom:
                 thread_index.update(self._writer)
                 delete_expired_outcomes(batch.progress.log_index)
                 save_progress(batch.progress)
+                self._cache.outdate(batch.progress.log_index)
                 if contents.new:
                     self.files.write(contents.new)
             self._progress = batch.progress
@@ -398,6 +401,7 @@ class Classroom:
             SCHEMA.migrate(writer)
             watch_tables(writer)
             compare_rows(writer)
+            self._cache = SelectCache(writer)
             with bound_to(writer):
                 self._progress = load_verified_progress()
         except BaseException:
@@ -411,10 +415,11 @@ class Classroom:
     def _connection(self) -> Iterator[SqliteDatabase]:
         """A read-only connection for exclusive use."""
         with self._replacing:
-            readers = self._readers
+            readers, cache = self._readers, self._cache
             reader = readers.take()
         try:
-            yield reader
+            with cache.used_by(reader):
+                yield reader
         finally:
             readers.give_back(reader)
 

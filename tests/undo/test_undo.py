@@ -8,12 +8,14 @@ from lms_cluster.classroom.chats.recipients import Recipient
 from lms_cluster.classroom.mail.notifications import unseen_events
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.reversal import LIFETIME_MS
-from lms_cluster.classroom.rules_versions import UNDO_VERSION
+from lms_cluster.classroom.rules_versions import FULL_WEEK_VERSION, UNDO_VERSION
 from lms_cluster.classroom.write_reports import restored_by
 from protos import lms_pb2 as lms
+from storage.migrations.classroom_db import _list_changed_values
 from storage.state import blobs
+from storage.state.connection import bound_to
 from storage.state.models.sections import FormerEnrolment
-from storage.state.models.undo import ReplacedContent, Reversal
+from storage.state.models.undo import ChangedValue, ReplacedContent, Reversal
 from tests.lms_cluster.course import START_MS, Course, at, token
 from tests.undo.scenes import HOUR_MS
 
@@ -163,6 +165,28 @@ def test_an_old_write_cannot_be_undone_and_its_values_are_deleted(course: Course
     new = extend(course, 900, student="bob")
     with course.classroom.reading():
         assert [each.log_index for each in Reversal.select()] == [new.index]
+        assert {index for _, index in ChangedValue.select().tuples()} == {new.index}
+
+
+def test_many_log_entries_end_an_undo_only_by_earlier_rules(
+    course: Course, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("lms_cluster.classroom.reversal._EARLIER_ENTRIES_MAX", 1)
+    written = extend(course, 5)
+    extend(course, 5, student="bob")
+    earlier = course.refused("grace", undo=request(written), version=FULL_WEEK_VERSION - 1)
+    assert earlier.reason == "UNDO_EXPIRED"
+    undo(course, written)
+
+
+def test_an_upgrade_finds_the_values_that_stored_writes_have_changed(course: Course) -> None:
+    change(course, due=hour(5), title="Wählen")
+    extend(course, 9)
+    with bound_to(course.classroom._writer) as database:
+        listed = set(ChangedValue.select().tuples())
+        ChangedValue.delete().execute()
+        _list_changed_values(database)
+        assert set(ChangedValue.select().tuples()) == listed != set()
 
 
 def test_an_erasure_deletes_the_stored_values(course: Course) -> None:
@@ -172,6 +196,7 @@ def test_an_erasure_deletes_the_stored_values(course: Course) -> None:
     assert refusal(course, written) == "UNDO_EXPIRED"
     with course.classroom.reading():
         assert not Reversal.select().exists()
+        assert not ChangedValue.select().exists()
 
 
 @pytest.mark.parametrize("end", ["expiry", "erasure"])

@@ -13,6 +13,7 @@ from bot.commands.students.list_sentences import complete_conditions
 from bot.content.tables import workbooks
 from bot.core import phrases
 from bot.core.bad_values import BadValue
+from bot.core.call_options import long_work
 from bot.core.declarations.arg_kinds import ButtonOption
 from bot.core.declarations.roles import STAFF
 from bot.core.i18n import N_, _, ngettext
@@ -44,13 +45,14 @@ class ExportArgs(Conditions):
 @by_section("exportstudents", unless=("rows",))
 async def export_students(chat: Chat, values: ExportArgs) -> Reply:
     notes = []
-    if values["rows"]:
-        found = await _listed(chat, exported_selection(chat, values["rows"]))
-    else:
-        chosen = await selection_of(chat, values)
-        found = await chat.lms.get_only(StudentList, selection=chosen.selection)
-        if chosen.words:
-            notes.append(_("Conditions: {conditions}", conditions=" · ".join(chosen.words.values())))
+    with long_work(chat) as patient:  # a node calculates the whole list in one call
+        if values["rows"]:
+            found = await _listed(patient, exported_selection(chat, values["rows"]))
+        else:
+            chosen = await selection_of(chat, values)
+            found = await patient.lms.get_only(StudentList, selection=chosen.selection)
+            if chosen.words:
+                notes.append(_("Conditions: {conditions}", conditions=" · ".join(chosen.words.values())))
     if not found.rows:
         raise BadValue(_("No student meets these conditions."))
     has_numbers = (await chat.lms.get_only(CourseRules)).number_grades is not None

@@ -19,6 +19,7 @@ from bot.client import (
     User,
 )
 from bot.core import phrases
+from bot.core.call_options import long_work
 from bot.core.i18n import ngettext
 from bot.replies import minimum_lines
 from bot.replies.grade_lines import total_and_letter
@@ -112,9 +113,14 @@ async def read_released(chat: Chat, book: Gradebook) -> Gradebook:
     return without_withdrawn(with_grades(replace(book, totals=totals), grades))
 
 
+async def _all_students(chat: Chat) -> StudentList:
+    with long_work(chat.lms) as lms:  # a node calculates the whole list in one call
+        return await lms.get_only(StudentList, selection=Selection())
+
+
 async def with_point_totals(chat: Chat, *books: Gradebook) -> list[Gradebook]:
     """For a course without weights: each total is the share of the points for graded work."""
-    rows = (await chat.lms.get_only(StudentList, selection=Selection())).rows
+    rows = (await _all_students(chat)).rows
     return [replace(book, totals={row.username: _point_total(book, row) for row in rows}) for book in books]
 
 
@@ -125,7 +131,7 @@ def _point_total(book: Gradebook, row: StudentRow) -> CourseTotal:
 
 
 async def with_minimums(chat: Chat, book: Gradebook) -> Gradebook:
-    found = await chat.lms.get_only(StudentList, selection=Selection())
+    found = await _all_students(chat)
     minimums = {
         each.username: (minimum_lines.state_text(each), minimum_lines.shortfall(each, found))
         for each in found.rows

@@ -67,6 +67,7 @@ from protos.limits import (
     TITLE_CHARACTERS_MAX,
 )
 from storage.state import sheet_index
+from storage.state.cached_selects import CachedSelect
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.events import Audience
 from storage.state.models.assignments import (
@@ -659,7 +660,7 @@ def _submission_counts(assignments: Sequence[Assignment]) -> dict[int, int]:
     counts: dict[int, int] = {}
     for past_term in sorted({row.past_term for row in assignments}):
         of_term = [row.number for row in assignments if row.past_term == past_term]
-        counts |= _students_who_submitted(past_term).tuples(of_term)
+        counts |= _students_who_submitted(past_term).of(of_term)
     return counts
 
 
@@ -696,9 +697,9 @@ _own_submissions = CompiledSelect(
 
 
 @lru_cache(maxsize=8)
-def _students_who_submitted(past_term: int) -> CompiledSelect[Submission]:
+def _students_who_submitted(past_term: int) -> CachedSelect[Submission]:
     counted = _handed_in.select(Submission.assignment, fn.COUNT(Submission.student.distinct()))
-    return CompiledSelect(counted.where(Submission.student.in_(class_list(past_term))))
+    return CachedSelect(counted.where(Submission.student.in_(class_list(past_term))))
 
 
 def assignment_item(

@@ -10,12 +10,12 @@ from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.gradebook.cells import CellAttempt, counting, load_cells
 from lms_cluster.classroom.gradebook.course_total import Result
 from lms_cluster.classroom.people.accounts import class_list
-from lms_cluster.classroom.standing.expectations import Expectations, calculated_columns
+from lms_cluster.classroom.standing.expectations import Expectations, calculated_columns, unsettled
 from protos import lms_pb2 as lms
 from storage.state.models.assignments import Assignment
 from storage.state.models.grading import GradeVersion
 from storage.state.models.submissions import Submission
-from storage.state.sets import grouped, values
+from storage.state.sets import grouped
 
 BEYOND_GRID = (
     lms.CELL_STATE_GRADED | lms.CELL_STATE_OUTSTANDING | lms.CELL_STATE_MISSED_EXAM | lms.CELL_STATE_HANDED_IN
@@ -50,7 +50,7 @@ class Cells:
 
     def __init__(self, assignments: Sequence[Assignment], students: Sequence[str], search: Search) -> None:
         best = {row.number: row.best_attempt for row in assignments}
-        self.assignments, self._students, self._search = assignments, students, search
+        self.assignments, self._search = assignments, search
         self.attempts = load_cells(best, students, with_drafts=not search.own)
         self.grades = {key: counting(own, best=best[key[0]]) for key, own in self.attempts.items()}
         self._outstanding = {number: set(students) for number in best}
@@ -150,17 +150,18 @@ class Cells:
         """Counts the whole class, so that what is said of a student does not depend on who else is listed."""
         if not assignments:
             return {}
-        everybody = values(class_list(assignments[0].past_term))
-        others = set(everybody).difference(self._students)
-        expectations = Expectations(assignments, others, with_drafts=True)
-        turnouts = {}
+        past_term = assignments[0].past_term
+        class_size, turnouts = class_list(past_term).count(), {}
+        lacking = grouped(unsettled(past_term).of([row.number for row in assignments]))
+        expectations = Expectations(assignments, set().union(*lacking.values()), with_drafts=True)
         for row in assignments:
             number = row.number
-            without_work = [student for student in others if expectations.is_outstanding(number, student)]
-            without_work += self._outstanding[number]
+            without_work = [
+                each for each in lacking[number] if (number, each) not in expectations.not_expected
+            ]
             overdue = sum(self._has_no_time(row, student) for student in without_work)
-            joined_later = sum(key[0] == number for key in expectations.joined_later | self._joined_later)
-            turnouts[number] = Turnout(len(everybody) - joined_later - len(without_work), overdue)
+            joined_later = sum(key[0] == number for key in expectations.joined_later)
+            turnouts[number] = Turnout(class_size - joined_later - len(without_work), overdue)
         return turnouts
 
     @cached_property
@@ -169,7 +170,13 @@ class Cells:
         if self._search.own:
             return set()
         calculated = calculated_columns()
-        exams = [row for row in self._required.values() if row.on_paper and row.number not in calculated]
+        exams = [
+            row
+            for row in self._required.values()
+            if row.on_paper
+            and row.number not in calculated
+            and has_passed_ms(row.due_ms, self._search.now_ms)
+        ]
         return {
             number for number, turnout in self.turnouts(exams).items() if _has_all_results(number, turnout)
         }

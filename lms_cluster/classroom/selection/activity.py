@@ -38,11 +38,11 @@ def activity_of(students: Collection[str], now_ms: int) -> dict[str, Activity]:
 
 
 def _last_active_ms(students: Collection[str]) -> dict[str, int]:
-    by_staff = SubmissionReceipt.select(SubmissionReceipt.submission).where(
-        SubmissionReceipt.handed_in_by != ""
+    by_staff = SubmissionReceipt.select().where(
+        SubmissionReceipt.submission == Submission.number, SubmissionReceipt.handed_in_by != ""
     )
     own_work = Submission.select().where(
-        without_index(Submission.team_submission).is_null(), Submission.number.not_in(by_staff)
+        without_index(Submission.team_submission).is_null(), ~fn.EXISTS(by_staff)
     )
     attended = Attendance.select().join(Lecture).where(PRESENCE == lms.PRESENCE_PRESENT)
     latest: dict[str, int] = {}

@@ -1,15 +1,15 @@
 """Who is falling behind, why, and how gravely.
 
-A student is compared with the whole class, whatever else is selected. A missed exam is inferred from the
+A student is compared with the class, whatever else is selected. A missed exam is inferred from the
 grades of classmates, so it counts only in selections and in the total that is predicted for staff.
 """
 
 from functools import cached_property
+from zlib import crc32
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.gradebook.course_total import Result
 from lms_cluster.classroom.people.accounts import class_list
-from lms_cluster.classroom.selection.activity import activity_of
 from lms_cluster.classroom.selection.records import Records, percent_of
 from protos import lms_pb2 as lms
 from protos.limits import LOW_TOTAL_PERCENT, MISSING_NAMED_MAX, QUIET_DAYS
@@ -22,6 +22,8 @@ MUCH_MISSING_PERCENT = 20
 """From this share of the past work, missing work is a reason by itself."""
 ORDINARY_PERCENT, ORDINARY_COUNT = 20, 5
 """If more students than both are below LOW_TOTAL_PERCENT, such a total is ordinary in their class."""
+SAMPLE_SIZE = 200
+"""In a larger class, so many students show which totals are ordinary, and whether the class is active."""
 
 
 def _are_few(count: int, everybody: int) -> bool:
@@ -106,14 +108,8 @@ class Concerns:
 
     def _low_for_class(self) -> int:
         """Returns the usual percentage, or two thirds of the class's median if many are below the usual."""
-        listed = self._records
-        others = sorted(set(values(class_list(listed.past_term))).difference(listed.students))
-        totals = sorted(
-            total
-            for records in (listed, Records(others, listed.search, listed.past_term))
-            for student in records.students
-            if (total := self._compared_total(records, student)) is not None
-        )
+        compared = (self._compared_total(self._sample, student) for student in self._sample.students)
+        totals = sorted(total for total in compared if total is not None)
         low_count = sum(total < 100 * LOW_TOTAL_PERCENT for total in totals)
         if low_count <= max(ORDINARY_COUNT, ORDINARY_PERCENT * len(totals) // 100):
             return LOW_TOTAL_PERCENT
@@ -128,7 +124,14 @@ class Concerns:
         """False in the holidays, and after the term."""
         if self._records.past_term:
             return False
-        known = self._records.activity
-        others = activity_of(set(values(class_list())) - known.keys(), self._records.search.now_ms)
-        days = [activity.inactive_days for activity in (*known.values(), *others.values())]
+        days = [self._sample.inactive_days(student) for student in self._sample.students]
         return not _are_few(sum(count < self._quiet_days for count in days), len(days))
+
+    @cached_property
+    def _sample(self) -> Records:
+        """A hash picks the same students for every list, whatever their names and sections."""
+        listed = self._records
+        everybody = sorted(
+            values(class_list(listed.past_term)), key=lambda name: (crc32(name.encode()), name)
+        )
+        return listed.of(everybody[:SAMPLE_SIZE])

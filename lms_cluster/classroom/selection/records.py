@@ -1,6 +1,7 @@
 """The facts by which students are selected and sorted."""
 
 from collections.abc import Callable, Mapping
+from copy import copy
 from functools import cached_property
 
 from lms_cluster.classroom import ids
@@ -52,6 +53,14 @@ class Records:
         """If minimums admit to this assignment, only they count."""
         self._known_totals: dict[str, lms.CourseTotal] = {}
         self._columns: dict[int, Cells] = {}
+
+    def of(self, students: list[str]) -> Records:
+        """The records of another list. If these include it, they share what they have read."""
+        if not set(self.students).issuperset(students):
+            return Records(students, self.search, self.past_term)
+        part = copy(self)
+        part.students, part._columns = students, dict(self._columns)
+        return part
 
     def keep(self, condition: Callable[[str], object]) -> None:
         self.students = [student for student in self.students if condition(student)]

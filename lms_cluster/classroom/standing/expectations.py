@@ -5,23 +5,25 @@ expected at a meeting.
 """
 
 from collections.abc import Collection, Sequence
-from functools import cache, cached_property
+from functools import cache, cached_property, lru_cache
 
-from peewee import Expression, Query, fn
+from peewee import JOIN, Expression, Query, fn
 
 from lms_cluster.classroom.deadline_minutes import has_passed_ms, last_ms
 from lms_cluster.classroom.deadlines.due_dates import Extensions
-from lms_cluster.classroom.people.accounts import class_list
+from lms_cluster.classroom.people.accounts import class_list, is_in_class
 from lms_cluster.classroom.people.enrolments import Enrolments
 from lms_cluster.classroom.quiz_content.quiz_questions import quizzes_of
 from lms_cluster.classroom.standing.grade_versions import has_not_ended, is_newest
 from lms_cluster.classroom.standing.resits import resit_takers
 from lms_cluster.classroom.standing.stored_rules import voluntary_assignments
 from protos import lms_pb2 as lms
+from storage.state.cached_selects import CachedSelect
 from storage.state.connection import LIST_PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment, is_published
 from storage.state.models.grading import GradeVersion
 from storage.state.models.peer_review import ReviewGrading
+from storage.state.models.people import User
 from storage.state.models.polls import AttendanceGrading
 from storage.state.models.submissions import Submission
 from storage.state.models.team_ratings import RatingGrading
@@ -161,6 +163,32 @@ def is_settled(*, with_drafts: bool) -> Expression:
     grades = grades.where(GradeVersion.excused | (GradeVersion.points + GradeVersion.hundredths > 0))
     condition: Expression = (Submission.attempt > 0) | fn.EXISTS(grades)
     return condition
+
+
+@lru_cache(maxsize=8)
+def without_submission(past_term: int) -> CachedSelect[Assignment]:
+    """A grade for work that was not handed in has a submission, too."""
+    return _students_without(Submission.attempt >= 0, past_term)
+
+
+@lru_cache(maxsize=8)
+def unsettled(past_term: int) -> CachedSelect[Assignment]:
+    """Draft grades count."""
+    return _students_without(is_settled(with_drafts=True), past_term)
+
+
+def _students_without(condition: Expression, past_term: int) -> CachedSelect[Assignment]:
+    """Selects the Pairs of the class that have no Submission which meets the condition."""
+    own = Submission.select().where(
+        Submission.assignment == Assignment.number, Submission.student == User.username
+    )
+    return CachedSelect(
+        Assignment.select(Assignment.number, User.username)
+        .join(User, JOIN.CROSS)
+        .where(
+            Assignment.number.in_(LIST_PARAMETER), is_in_class(past_term), ~fn.EXISTS(own.where(condition))
+        )
+    )
 
 
 @cache

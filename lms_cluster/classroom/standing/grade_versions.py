@@ -8,7 +8,8 @@ from peewee import SQL, Case, Expression, Function, NodeList, fn
 
 from lms_cluster.classroom.context import without_index
 from lms_cluster.classroom.people.accounts import class_list
-from storage.state.connection import LIST_PARAMETER, CompiledSelect
+from storage.state.cached_selects import CachedSelect
+from storage.state.connection import LIST_PARAMETER
 from storage.state.models.assignments import Assignment
 from storage.state.models.grade_marks import GradeMark
 from storage.state.models.grading import GradeVersion, RubricScore
@@ -89,16 +90,15 @@ def count_grades(assignments: Sequence[Assignment]) -> dict[int, tuple[int, int,
     counts: dict[int, tuple[int, int, int]] = {}
     for past_term in sorted({row.past_term for row in assignments}):
         of_term = [row.number for row in assignments if row.past_term == past_term]
-        released = dict(_released_in(past_term).tuples(of_term))
-        for number, graded, drafts in _counts_in(past_term).tuples(of_term):
+        released = dict(_released_in(past_term).of(of_term))
+        for number, graded, drafts in _counts_in(past_term).of(of_term):
             counts[number] = graded, drafts, released.get(number, 0)
     return counts
 
 
 @lru_cache(maxsize=8)
-def _released_in(past_term: int) -> CompiledSelect[Submission]:
-    """The query's parameter is a list of assignment numbers."""
-    return CompiledSelect(
+def _released_in(past_term: int) -> CachedSelect[Submission]:
+    return CachedSelect(
         Submission.select(Submission.assignment, fn.COUNT(Submission.student.distinct()))
         .where(Submission.assignment.in_(LIST_PARAMETER), Submission.student.in_(class_list(past_term)))
         .where(has_released_points())
@@ -111,10 +111,9 @@ def _students_with(condition: Expression) -> Function:
 
 
 @lru_cache(maxsize=8)
-def _counts_in(past_term: int) -> CompiledSelect[GradeVersion]:
-    """The query's parameter is a list of assignment numbers."""
+def _counts_in(past_term: int) -> CachedSelect[GradeVersion]:
     of_class = Submission.student.in_(class_list(past_term))
-    return CompiledSelect(
+    return CachedSelect(
         GradeVersion.select(
             Submission.assignment,
             _students_with(GradeVersion.excused == 0),

@@ -10,14 +10,20 @@ from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.deadlines.time_limits import IS_TIMED_AND_OPEN
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.section_members import members, sections_by_user
-from lms_cluster.classroom.standing.expectations import Expectations, Pairs, calculated_columns
+from lms_cluster.classroom.standing.expectations import (
+    Expectations,
+    Pairs,
+    calculated_columns,
+    without_submission,
+)
 from lms_cluster.classroom.standing.grade_versions import is_newest
 from protos.limits import SENT_AGO_MAX
+from storage.state.cached_selects import CachedSelect
+from storage.state.connection import LIST_PARAMETER
 from storage.state.models.assignments import Assignment
 from storage.state.models.attempts import Attempt
 from storage.state.models.grading import GradeVersion, MissingWorkZero
 from storage.state.models.papers import Paper, Stack
-from storage.state.models.people import User
 from storage.state.models.personal_messages import with_unmatched_answers
 from storage.state.models.quizzes import OpenQuestion, QuizAnswer
 from storage.state.models.submissions import Submission
@@ -28,6 +34,11 @@ from storage.state.sets import among, grouped, tuples, values
 ABSENT_PERCENT = 10
 """If a larger share of a sitting has no result, its papers are probably still being graded."""
 _SENT_AGO_MAX_MS = SENT_AGO_MAX // timedelta(milliseconds=1)
+_held = CachedSelect(
+    Submission.select(Submission.assignment, Submission.student).where(
+        Submission.assignment.in_(LIST_PARAMETER), Submission.awaits_acceptance()
+    )
+)
 
 
 class MissingWork:
@@ -47,19 +58,16 @@ class MissingWork:
         have missed an exam on paper before its first result."""
         if assignment.number not in self._required:
             return []
-        # A grade for work that was not handed in has a submission, too.
-        present = Submission.select(Submission.student).where(
+        present = Submission.select().where(
             Submission.assignment == assignment.number, Submission.attempt >= 0
         )
         if assignment.on_paper and not present.exists():
             return []
-        absent = class_list(assignment.past_term).where(User.username.not_in(present))
-        if sections:
-            absent = absent.where(User.username.in_(members(sections, assignment.past_term)))
+        absent = {name for _, name in without_submission(assignment.past_term).of([assignment.number])}
+        if sections and absent:
+            absent.intersection_update(values(members(sections, assignment.past_term)))
         overdue = [
-            name
-            for name in values(absent)
-            if has_passed_ms(self._dates.due_ms(assignment, name), self._now_ms)
+            name for name in absent if has_passed_ms(self._dates.due_ms(assignment, name), self._now_ms)
         ]
         if not overdue:
             return []
@@ -137,8 +145,7 @@ def _with_result(exam: Assignment) -> set[str]:
 
 def held_work(assignments: Collection[int]) -> Pairs:
     """The work that waits for staff to accept it or turn it down. It is also that of the sender's team."""
-    is_held = among(Submission.assignment, assignments) & Submission.awaits_acceptance()
-    if not (held := set(tuples(Submission.select(Submission.assignment, Submission.student).where(is_held)))):
+    if not (held := set(_held.of(list(assignments)))):
         return held
     rows = TeamMember.select(TeamMember.team, Team.assignment, TeamMember.student).join(Team)
     rows = rows.where(among(Team.assignment, {number for number, _ in held}), TeamMember.joined)

@@ -7,7 +7,8 @@ from peewee import ModelSelect, fn
 
 from lms_cluster.classroom.context import without_index
 from lms_cluster.classroom.people.accounts import class_list
-from storage.state.connection import LIST_PARAMETER, CompiledSelect
+from storage.state.cached_selects import CachedSelect
+from storage.state.connection import LIST_PARAMETER
 from storage.state.models.assignments import Assignment
 from storage.state.models.grading import GradeVersion
 from storage.state.models.submissions import Submission
@@ -30,19 +31,19 @@ def _saved_parts(past_term: int) -> ModelSelect[GradedPart]:
 
 
 @lru_cache(maxsize=8)
-def _counts_in(past_term: int) -> CompiledSelect[GradedPart]:
+def _counts_in(past_term: int) -> CachedSelect[GradedPart]:
     pieces = fn.COUNT(fn.COALESCE(Submission.team_submission, Submission.number).distinct())
     rows = _saved_parts(past_term).select(Submission.assignment, pieces).group_by(Submission.assignment)
     waiting = GradedPart.alias()
     begun = Submission.number.in_(waiting.select(waiting.submission).where(~waiting.in_grade))
-    return CompiledSelect(rows.where(begun, without_index(Submission.assignment).in_(LIST_PARAMETER)))
+    return CachedSelect(rows.where(begun, without_index(Submission.assignment).in_(LIST_PARAMETER)))
 
 
 def count_partly_graded(assignments: Sequence[Assignment]) -> dict[int, int]:
     """Returns the number of such pieces by the number of their assignment."""
     counts: dict[int, int] = {}
     for term in sorted({row.past_term for row in assignments}):
-        counts.update(_counts_in(term).tuples([row.number for row in assignments if row.past_term == term]))
+        counts.update(_counts_in(term).of([row.number for row in assignments if row.past_term == term]))
     return counts
 
 

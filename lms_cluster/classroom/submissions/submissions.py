@@ -50,6 +50,7 @@ from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.limits import SENT_AGO_MAX, TEXT_CHARACTERS_MAX
+from storage.state.cached_selects import CachedSelect
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.events import Audience
 from storage.state.models.assignments import Assignment, AssignmentFile
@@ -57,7 +58,7 @@ from storage.state.models.grading import GradeVersion
 from storage.state.models.people import User
 from storage.state.models.quizzes import HeldScore, QuizAnswer
 from storage.state.models.submissions import Submission, SubmissionFile, SubmissionReceipt
-from storage.state.sets import among, grouped, tuples
+from storage.state.sets import among, grouped, tuples, values
 
 SAME_FILES_MAX = 20
 
@@ -548,7 +549,10 @@ def of_students[Row: Model](query: ModelSelect[Row], search: Search) -> ModelSel
     if search.own:
         query = query.where(Submission.student == search.principal.username)
     elif search.keys is None:
-        query = query.where(without_index(Submission.student).in_(class_list(search.past_term)))
+        # With IN, SQLite would list the whole class again for every page.
+        query = query.where(
+            fn.EXISTS(class_list(search.past_term).where(User.username == Submission.student))
+        )
     if search.filter.student:
         query = query.where(Submission.student == search.filter.student)
     if search.filter.people:
@@ -644,7 +648,8 @@ def _matching(search: Search) -> ModelSelect[Submission]:
     if search.own:
         query = query.where(~is_unreturned_paper())
     if search.filter.sent_earlier:
-        query = query.where(Submission.number.in_(_sent_earlier(search.matching(query, Submission.number))))
+        claims = _among(_open_claims(), search.matching(query, Submission.number), search)
+        query = query.where(Submission.number.in_(_sent_earlier(claims)))
     elif search.filter.not_counting:
         is_turned_down = Submission.is_declined & (without_index(Submission.attempt) < 0)
         query = query.where((Submission.set_aside_attempt > 0) | is_turned_down)
@@ -652,7 +657,7 @@ def _matching(search: Search) -> ModelSelect[Submission]:
         query = query.where(Submission.attempt > 0)
     query = search.since(query, Submission.submitted_ms)
     if search.filter.pending:
-        query = query.where(awaits_grade(search.own))
+        query = query.where(awaits_grade(True)) if search.own else _among(_ungraded(), query, search)
     if search.filter.own_share and not search.own:
         shares = Shares(existing_assignment(search.filter.assignment_id))
         query = query.where(PIECE.in_(shares.pieces_for(search.principal.username)))
@@ -667,12 +672,38 @@ def is_unreturned_paper() -> Expression:
     return condition
 
 
-def _sent_earlier(query: ModelSelect[Submission]) -> list[int]:
-    """The numbers of the submissions whose time of sending is worth accepting, unless they are replaced."""
+def _among(
+    found: CachedSelect[Submission], query: ModelSelect[Submission], search: Search
+) -> ModelSelect[Submission]:
+    """Limits the query to the submissions that `found` has."""
+    assignments = search.of_assignment(Assignment.select(Assignment.number), Assignment.number)
+    if search.keys is None:
+        assignments = assignments.where(Assignment.past_term == search.past_term)
+    return query.where(among(Submission.number, (number for _, number in found.of(values(assignments)))))
+
+
+def _numbers_where(condition: Expression) -> CachedSelect[Submission]:
+    numbers = Submission.select(Submission.assignment, Submission.number).join(Assignment)
+    return CachedSelect(numbers.where(Submission.assignment.in_(LIST_PARAMETER), condition))
+
+
+@cache
+def _ungraded() -> CachedSelect[Submission]:
+    return _numbers_where(awaits_grade())
+
+
+@cache
+def _open_claims() -> CachedSelect[Submission]:
+    """The work with a time of sending about which staff have not decided."""
     open_claim = (Submission.sent_ms > 0) & (Submission.arrived_ms == 0) & Assignment.withdrawn_ms.is_null()
     open_claim &= Submission.set_aside_attempt == 0
     may_matter = (Submission.submitted_ms > Assignment.due_ms) | (without_index(Submission.attempt) < 0)
-    rows = list(query.where(open_claim & may_matter & ~Submission.is_declined))
+    return _numbers_where(open_claim & may_matter & ~Submission.is_declined)
+
+
+def _sent_earlier(claims: ModelSelect[Submission]) -> list[int]:
+    """The numbers of the submissions whose time of sending is worth accepting, unless they are replaced."""
+    rows = list(claims)
     extensions = Extensions({row.assignment_id for row in rows})
     late_days = late_days_by_term({row.student_id for row in rows})
     numbers = []

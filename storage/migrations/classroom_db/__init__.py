@@ -12,6 +12,7 @@ node/reextractor.py               Reads the files of materials again. Its result
 storage/DESIGN.md, under "Migrations", also lists the old forms that cannot be converted.
 """
 
+import json
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import partial
@@ -25,11 +26,12 @@ from storage.migrations.classroom_db.declared import additions
 from storage.migrations.classroom_db.first_tables import create_version_6, migrate_to_7
 from storage.migrations.classroom_db.question_tables import extend_questions, index_questions
 from storage.migrations.classroom_db.questions_to_threads import convert_questions, set_questions_aside
-from storage.sqlite import Migration, Schema
+from storage.sqlite import Migration, Schema, execute_many
 from storage.state import sheet_index, unspaced_index
 from storage.state.columns import version_of
 from storage.state.connection import FIRST_SCHEMA_VERSION
 from storage.state.models import MODELS
+from storage.state.models.undo import value_name
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,6 +53,13 @@ def _infer_rules_version(database: Database) -> None:
 
 def _date_unpublished_assignments(database: Database) -> None:
     database.execute_sql("UPDATE assignment SET unpublished_ms = created_ms WHERE awaited_week_id != ''")
+
+
+def _list_changed_values(database: Database) -> None:
+    for index, changes in database.execute_sql("SELECT log_index, changes FROM reversal"):
+        names = {value_name(kind, key) for kind, rows in json.loads(changes) for key, _, _ in rows}
+        rows = [(name, index) for name in sorted(names)]
+        execute_many(database, "INSERT INTO changed_value (name, reversal) VALUES (?, ?)", rows)
 
 
 _STEPS: Final[Mapping[int, Step]] = {
@@ -90,6 +99,7 @@ _STEPS: Final[Mapping[int, Step]] = {
     14: Step(  # 0.9.0
         indexes={"announcement_time": "announcement (announced_ms)"}, after=[_date_unpublished_assignments]
     ),
+    15: Step(after=[_list_changed_values]),
 }
 """By the version to which they lead. A version that only adds what the models declare needs no entry."""
 
@@ -114,5 +124,5 @@ SCHEMA: Final = Schema(
     first_version=FIRST_SCHEMA_VERSION,
     create=create_version_6,
     migrations=(migrate_to_7, *(partial(_migrate, version) for version in range(8, _NEWEST + 1))),
-    digest="3327d73eaf58453106979b303aca45a05c4d3b9f40e9ec1e9a89bac9377c9a73",
+    digest="04ff041aeabe2a720a55071fcca44bf2736d170aef705eff6e5ab5b856bcdf42",
 )

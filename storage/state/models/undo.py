@@ -1,6 +1,16 @@
 """What recent writes of the staff have replaced."""
 
-from peewee import BigIntegerField, BlobField, BooleanField, ForeignKeyField, IntegerField, TextField
+import json
+
+from peewee import (
+    BigIntegerField,
+    BlobField,
+    BooleanField,
+    CompositeKey,
+    ForeignKeyField,
+    IntegerField,
+    TextField,
+)
 
 from storage.state.columns import PastTimeField, UsernameField
 from storage.state.connection import BaseModel
@@ -24,6 +34,24 @@ class Reversal(BaseModel):
     class Meta:
         since = 14
         personal = Owned("author", Fate.DELETED, exported=False)
+
+
+class ChangedValue(BaseModel):
+    """The keys in Reversal.changes, by which an undo finds the later writes of its values."""
+
+    name = special(TextField())
+    """A `value_name`."""
+    reversal = ForeignKeyField(Reversal, column_name="reversal", on_delete="CASCADE")
+
+    class Meta:
+        since = 15
+        derived = True
+        primary_key = CompositeKey("name", "reversal")
+        personal = Owned("reversal", Fate.DELETED, exported=False)
+
+
+def value_name(kind: str, key: object) -> str:
+    return f"{kind} {json.dumps(key)}"
 
 
 class ReplacedContent(BaseModel):

@@ -6,7 +6,7 @@ import pytest
 
 from lms_cluster.classroom.times import DAY_MS
 from protos import lms_pb2 as lms
-from protos.limits import MISSING_NAMED_MAX
+from protos.limits import LOW_TOTAL_PERCENT, MISSING_NAMED_MAX
 from tests.lms_cluster.classroom.papers import match, stack
 from tests.lms_cluster.classroom.polls import lecture
 from tests.lms_cluster.classroom.selection.reading import selected, usernames
@@ -37,6 +37,19 @@ def behind(course: Course, **selection: object) -> list[tuple[str, ...]]:
         return lms.ConcernKind.Name(concern.kind).removeprefix("CONCERN_KIND_").lower()
 
     return [(row.username, *map(kind, row.concerns)) for row in selected(course, behind={}, **selection).rows]
+
+
+def test_a_large_class_has_the_same_limit_in_every_list(
+    course: Course, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("lms_cluster.classroom.selection.behind.SAMPLE_SIZE", 3)
+    monkeypatch.setattr("lms_cluster.classroom.selection.behind.ORDINARY_COUNT", 1)
+    homework(course, CLASS, **{name: 2 * place for place, name in enumerate(CLASS)})
+    whole = selected(course, behind={})
+    assert 0 < whole.behind.below_percent < LOW_TOTAL_PERCENT
+    for name in CLASS:
+        alone = selected(course, behind={}, usernames=[name])
+        assert (alone.behind, bool(alone.rows)) == (whole.behind, name in usernames(whole))
 
 
 def test_work_that_nearly_nobody_has_done_singles_nobody_out(course: Course) -> None:
