@@ -62,6 +62,10 @@ class Restorable[Key, Value]:
     def at(self, keys: Iterable[Key]) -> Keys:
         return Keys(self, sorted(set(keys), key=json.dumps))
 
+    def added(self, key: Key, value: Value) -> Keys:
+        """For a command that always adds this value if it is accepted. Nothing has to be read then."""
+        return Keys(self, [key], {key: value})
+
     def changed_since(self, author: str = "") -> LmsError:
         """The refusal of an undo. `author` is the name of who has changed a value, if it is known."""
         if author:
@@ -72,6 +76,16 @@ class Restorable[Key, Value]:
 class Keys(NamedTuple):
     kind: Restorable[Any, Any]
     keys: Sequence[Any]
+    added: Mapping[Any, Any] | None = None
+
+    def before(self) -> Mapping[Any, Any]:
+        return {} if self.added else self._read()
+
+    def after(self) -> Mapping[Any, Any]:
+        return self.added or self._read()
+
+    def _read(self) -> Mapping[Any, Any]:
+        return self.kind.read(self.keys) if self.keys else {}
 
 
 class Change(NamedTuple):
@@ -134,19 +148,19 @@ def values_before(command: str, data: Message, context: ApplyContext) -> Values:
     if (find := REVERSES.get(command)) is None:
         return []
     try:
-        return [(each, each.kind.read(each.keys) if each.keys else {}) for each in find(data, context)]
+        return [(each, each.before()) for each in find(data, context)]
     except LmsError:
         return []
 
 
 def changes_since(before: Values) -> list[Change]:
     changes = []
-    for (kind, keys), earlier in before:
-        new = kind.read(keys) if keys else {}
-        if changed := [key for key in keys if earlier.get(key) != new.get(key)]:
+    for named, earlier in before:
+        new = named.after()
+        if keys := [key for key in named.keys if earlier.get(key) != new.get(key)]:
             changes.append(
                 Change(
-                    kind, {key: earlier.get(key) for key in changed}, {key: new.get(key) for key in changed}
+                    named.kind, {key: earlier.get(key) for key in keys}, {key: new.get(key) for key in keys}
                 )
             )
     return changes

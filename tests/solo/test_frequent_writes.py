@@ -25,11 +25,11 @@ from tests.solo.classroom import SoloClassroom, seated
 pytestmark = pytest.mark.slow
 
 RUN_AND_BUILT = {
-    "announcement": (28, 0),
+    "announcement": (27, 0),
     "hand-in": (73, 0),
     "quiz answer": (40, 0),
     "last quiz answer": (75, 0),
-    "grade": (60, 0),
+    "grade": (57, 0),
 }
 
 

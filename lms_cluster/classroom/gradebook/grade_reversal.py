@@ -7,7 +7,7 @@ from lms_cluster.classroom.assignments.assignments import existing_assignment
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.effect import Effect
 from lms_cluster.classroom.gradebook.grade_restoring import GRADES
-from lms_cluster.classroom.gradebook.grade_values import places_of, submissions_at
+from lms_cluster.classroom.gradebook.grade_values import places_of
 from lms_cluster.classroom.gradebook.staged_import import staged_rows
 from lms_cluster.classroom.grading.grades import drafts_of_assignment, existing_submission
 from lms_cluster.classroom.grading.hiding import grades_to_hide
@@ -69,7 +69,7 @@ def _grades_of(work: Iterable[tuple[int, str]]) -> Iterator[Keys]:
     """Takes assignment numbers with usernames. A new total changes the adjustment of the graded parts."""
     places = places_of(work)
     yield GRADES.at(places)
-    yield PARTS.at(submissions_at(places).values())
+    yield PARTS.at(filter(None, places.values()))
 
 
 def _team_of(submission_id: str) -> list[Submission]:

@@ -5,6 +5,8 @@ import json
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
+from peewee import fn
+
 from lms_cluster.classroom.context import without_index
 from lms_cluster.classroom.standing.grade_versions import LINE_SCORE
 from lms_cluster.classroom.standing.stored_grades import (
@@ -28,13 +30,14 @@ _attempts_of = CompiledSelect(
         without_index(Submission.attempt) >= 0,
     )
 )
-_maximums_of = CompiledSelect(
-    Assignment.select(Assignment.number, 100 * Assignment.points + Assignment.hundredths).where(
-        Assignment.number.in_(LIST_PARAMETER)
+_maximums_and_zeros = CompiledSelect(
+    Submission.select(
+        Submission.number,
+        100 * Assignment.points + Assignment.hundredths,
+        fn.EXISTS(MissingWorkZero.select().where(MissingWorkZero.submission == Submission.number)),
     )
-)
-_zeros_among = CompiledSelect(
-    MissingWorkZero.select(MissingWorkZero.submission).where(MissingWorkZero.submission.in_(LIST_PARAMETER))
+    .join(Assignment)
+    .where(Submission.number.in_(LIST_PARAMETER))
 )
 
 
@@ -65,17 +68,19 @@ class GradeValue(NamedTuple):
         return value._replace(newest=Decision(*value.newest), shown=value.shown and Decision(*value.shown))
 
 
-def submissions_at(places: Collection[Place]) -> dict[Place, int]:
+def _submissions_at(places: Collection[Place]) -> dict[Place, int]:
     rows = _attempts({place[0] for place in places}, {place[1] for place in places})
     wanted = set(places)
     return {place: number for place, number in rows.items() if place in wanted}
 
 
-def places_of(work: Iterable[tuple[int, str]]) -> set[Place]:
-    """Takes assignment numbers with usernames. Returns all places at which these can get a grade."""
+def places_of(work: Iterable[tuple[int, str]]) -> dict[Place, int | None]:
+    """Takes assignment numbers with usernames. Returns all places at which these can get a grade, with the
+    numbers of their submissions."""
     wanted = set(work)
     attempts = _attempts({number for number, _ in wanted}, {student for _, student in wanted})
-    return {*((*each, 0) for each in wanted), *(place for place in attempts if place[:2] in wanted)}
+    places: dict[Place, int | None] = {(*each, 0): None for each in wanted}
+    return places | {place: number for place, number in attempts.items() if place[:2] in wanted}
 
 
 def _attempts(assignments: Collection[int], students: Collection[str]) -> dict[Place, int]:
@@ -109,7 +114,7 @@ class Histories:
     """All versions of the grades at some places."""
 
     def __init__(self, places: Collection[Place]) -> None:
-        self.submissions = submissions_at(places)
+        self.submissions = _submissions_at(places)
         grades = grades_of(self.submissions.values())
         self._versions = grouped((each.submission, each) for each in grades)
         graded = sorted(self._versions)
@@ -139,17 +144,16 @@ class Histories:
 
 def grade_values(places: Sequence[Place]) -> dict[Place, GradeValue]:
     histories = Histories(places)
-    maximums = dict(_maximums_of.tuples(sorted({place[0] for place in places})))
-    missing = {number for (number,) in _zeros_among.tuples(list(histories.submissions.values()))}
+    graded = {number: place for place, number in histories.submissions.items() if histories.versions(place)}
     found = {}
-    for place, number in histories.submissions.items():
-        if versions := histories.versions(place):
-            released = histories.released(place)
-            found[place] = GradeValue(
-                histories.decision(versions[-1]),
-                versions[-1].released_ms is not None,
-                histories.decision(released[-1]) if released else None,
-                maximums[place[0]],
-                number in missing,
-            )
+    for number, maximum, is_missing_work in _maximums_and_zeros.tuples(list(graded)) if graded else ():
+        place = graded[number]
+        newest, released = histories.versions(place)[-1], histories.released(place)
+        found[place] = GradeValue(
+            histories.decision(newest),
+            newest.released_ms is not None,
+            histories.decision(released[-1]) if released else None,
+            maximum,
+            bool(is_missing_work),
+        )
     return found

@@ -133,7 +133,7 @@ def _new_material(data: PublishMaterial, context: ApplyContext) -> Iterator[Keys
 
 @reverse_of("announce")
 def _new_announcement(data: lms.NewAnnouncement, context: ApplyContext) -> Iterator[Keys]:
-    yield PUBLICATIONS.at([ids.ANNOUNCEMENT.id(next_number(Announcement))])
+    yield PUBLICATIONS.added(ids.ANNOUNCEMENT.id(next_number(Announcement)), tuple(State(PUBLISHED)))
 
 
 @reverse_of("create_assignment")
