@@ -24,7 +24,7 @@ from storage.state.models.papers import Paper
 from storage.state.models.personal_messages import UnmatchedAnswer
 from storage.state.models.team_ratings import RatedGrade
 from storage.state.models.threads import Thread
-from storage.state.models.undo import ChangedValue, Reversal
+from storage.state.models.undo import Reversal
 from storage.state.personal import undeclared
 from tests import thread_writes
 from tests.lms_cluster.classroom.people.accounts import roster
@@ -85,7 +85,6 @@ def test_the_marked_student_has_a_row_in_every_table_that_people_own(marked: Cou
         KeptPenalty,
         MissingWorkZero,
         Reversal,  # of staff; tests/undo checks that an erasure deletes all
-        ChangedValue,
         Trial,
         TrialFile,
         UnmatchedAnswer,
