@@ -41,7 +41,7 @@ class CachedSelect[Row: Model](CompiledSelect[Row]):
 
     def __init__(self, query: ModelSelect[Row]) -> None:
         super().__init__(query)
-        if unwatched := set(re.findall(r'(?:FROM|JOIN|,) "(\w+)" AS', self._sql)) - _WATCHED.keys():
+        if unwatched := set(re.findall(r'(?:FROM|JOIN|,) "([a-z0-9_]+)" AS', self._sql)) - _WATCHED.keys():
             raise ValueError(f"a change of these tables would not be noticed: {sorted(unwatched)}")
 
     def of(self, assignments: Sequence[int]) -> _Rows:
