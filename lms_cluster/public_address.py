@@ -35,7 +35,9 @@ async def visit(url: str) -> Visit:
     finally:
         await client.close()
     problems = []
-    if response.status != HTTPStatus.OK:
+    if response.status == HTTPStatus.INSUFFICIENT_STORAGE:
+        problems.append(problem(WEB_DOWN, WEB, translatable("WEB_DISK_FULL", url=url)))
+    elif response.status != HTTPStatus.OK:
         problems.append(problem(WEB_DOWN, WEB, translatable("WEB_FAILS", url=url, status=response.status)))
     if client.certificate_expires is None:
         return Visit(problems)

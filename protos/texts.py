@@ -78,6 +78,7 @@ TEXTS: Mapping[str, str] = {
         "whole chain, from an authority that browsers and this machine trust"
     ),
     "WEB_FAILS": "students cannot open the course ({url} answers with error {status}): start the web chat",
+    "WEB_DISK_FULL": "the disk of the web chat at {url} is full: free some space",
     "WEB_CERTIFICATE_EXPIRES": "the certificate of {url} expires on {date}: renew it",
     "FILES_REPAIRED": "files were missing or damaged, and were copied from other nodes: check this disk",
     "FILES_DAMAGED": (

@@ -48,7 +48,7 @@ PAGES_FOLDER = "pages"
 ASIDE_PREFIX = "before-restore-"
 """Of the folders beside the database with its earlier content."""
 FREE_BYTES_MIN = 1024 * 1024
-"""With less free space, an error of the disk means that it is full: SQLite does not always say so."""
+"""With less free space, the disk counts as full. SQLite's errors do not always say so."""
 _DISK_ERRORS = frozenset(
     {sqlite3.SQLITE_FULL, sqlite3.SQLITE_IOERR, sqlite3.SQLITE_READONLY, sqlite3.SQLITE_CANTOPEN}
 )
@@ -60,6 +60,11 @@ class StoreUnreadable(Exception):
 
 class StoreFailed(OSError):
     """The disk refuses to read or write the file. The message says what to do."""
+
+
+class DiskFull(StoreFailed):
+    def __init__(self, path: Path) -> None:
+        super().__init__(f"{path}: the disk is full. Free some space, then start the bot again.")
 
 
 class _Connection(sqlite3.Connection):
@@ -75,14 +80,16 @@ class _Connection(sqlite3.Connection):
                 super().execute("ROLLBACK")
             if error.sqlite_errorcode & 0xFF not in _DISK_ERRORS:
                 raise
-            raise StoreFailed(_disk_problem(self.path, error)) from error
+            if error.sqlite_errorcode == sqlite3.SQLITE_FULL:
+                raise DiskFull(self.path) from error
+            self.require_room()
+            advice = "Check the disk and the permissions of the folder, then start the bot again."
+            raise StoreFailed(f"{self.path}: {error}. {advice}") from error
 
-
-def _disk_problem(path: Path, error: sqlite3.OperationalError) -> str:
-    is_full = error.sqlite_errorcode == sqlite3.SQLITE_FULL or disk_usage(path.parent).free < FREE_BYTES_MIN
-    if is_full:
-        return f"{path}: the disk is full. Free some space, then start the bot again."
-    return f"{path}: {error}. Check the disk and the permissions of the folder, then start the bot again."
+    def require_room(self) -> None:
+        """Raises DiskFull."""
+        if disk_usage(self.path.parent).free < FREE_BYTES_MIN:
+            raise DiskFull(self.path)
 
 
 @dataclass(frozen=True, slots=True)

@@ -48,6 +48,7 @@ async def proxy(folder, monkeypatch, status, days):
         (200, 1, [("web_certificate", True)], "expires on"),
         (200, -1, [("web_down", True)], "has expired"),
         (502, 30, [("web_down", True)], "error 502"),
+        (507, 30, [("web_down", True)], "is full"),
     ],
 )
 async def test_a_visit_finds_what_stops_a_browser(tmp_path, monkeypatch, status, days, expected, words):

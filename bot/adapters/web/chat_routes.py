@@ -249,6 +249,7 @@ class ChatRoutes:
         sent_at = self._sent_at(chat, body)
         if "pressed" in body and (press := await self._press_for(request, body)):
             sent_at, body = press.at, {**body, "waitedMs": int(1000 * (press.at - press.claimed_at))}
+        self._store.database.require_room()  # or the reply would wait for room, and the page for the reply
         self._adapter.browsers.note_use(browser)
         try:
             async with asyncio.timeout(ANSWER_SECONDS):

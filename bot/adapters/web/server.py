@@ -48,6 +48,7 @@ from bot.client import LmsError
 from bot.config import ConfigError
 from bot.core.bad_values import BadValue
 from bot.core.i18n import _, set_language, set_time_zone
+from bot.state.store import DiskFull
 from protos.shared.logs import Logger
 from protos.shared.web_addresses import is_loopback
 
@@ -182,9 +183,15 @@ def _guard(adapter: WebAdapter) -> Middleware:
                 return await admit(request, handler)
         except web.HTTPException:
             raise
+        except DiskFull as error:
+            log.error("a request is refused", why=str(error))
+            refusal = Refusal(
+                507, _("The server's disk is full. Tell an administrator, and try again later.")
+            )
         except Exception as error:
-            refusal, is_page = _refusal(error), request.get(download_links.IN_BROWSER)
-            return refusal.page(_("The file was not downloaded")) if is_page else refusal.response()
+            refusal = _refusal(error)
+        is_page = request.get(download_links.IN_BROWSER)
+        return refusal.page(_("The file was not downloaded")) if is_page else refusal.response()
 
     return guard
 
@@ -241,6 +248,7 @@ async def _add_headers(request: web.Request, response: web.StreamResponse) -> No
 
 
 async def _healthy(request: web.Request) -> web.Response:
+    request.app[ADAPTER].store.database.require_room()
     return web.Response(text="ok\n")
 
 
