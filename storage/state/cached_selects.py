@@ -30,7 +30,7 @@ _WATCHED: Final = {
 """By table: the number of the assignment that a row concerns."""
 _ROWS: Final = {"INSERT": ("NEW",), "UPDATE": ("OLD", "NEW"), "DELETE": ("OLD",)}
 
-type _Rows = list[tuple[Any, ...]]
+type _Rows = list[Any]
 
 
 class CachedSelect[Row: Model](CompiledSelect[Row]):
