@@ -1,14 +1,15 @@
 // Builds the page of the web chat. The result is committed, so that users need no Node.js.
 
-import { defineConfig } from "vitest/config";
+import { defineConfig, type Plugin } from "vitest/config";
 
-/** These are loaded by their names, which therefore have no hash. */
-const NAMED = {
-  early_keys: "desk/early_keys.ts",
-  // As a worker of Vite, it would have its own copy of Temml, and the page would load that twice.
-  trial: "viewer/trial.ts",
-  worker: "worker/index.ts",
-  base: "base.css",
+/** It must not wait for the rest of the page, with which Vite would merge a script of index.html. */
+const earlyKeys: Plugin = {
+  name: "early keys",
+  transformIndexHtml(_html, { path, bundle = {} }) {
+    const chunk = Object.values(bundle).find((each) => each.type === "chunk" && each.name === "early_keys");
+    const attrs = { type: "module", src: `./${chunk?.fileName}`, async: true };
+    return path === "/index.html" ? [{ tag: "script", attrs, injectTo: "head" }] : [];
+  },
 };
 
 export default defineConfig({
@@ -16,6 +17,7 @@ export default defineConfig({
   // A course can be served below any path.
   base: "./",
   logLevel: "warn",
+  plugins: [earlyKeys],
   build: {
     outDir: "../bundle",
     emptyOutDir: true,
@@ -33,13 +35,13 @@ export default defineConfig({
         launch: "launch.html",
         offline: "offline.html",
         projector: "projector.html",
-        ...NAMED,
+        early_keys: "desk/early_keys.ts",
+        // The server finds these in the manifest.
+        worker: "worker/index.ts",
+        base: "base.css",
       },
-      output: {
-        entryFileNames: ({ name }) => (name in NAMED ? "static/[name].js" : "static/[name]-[hash].js"),
-        assetFileNames: ({ names }) =>
-          names.includes("base.css") ? "static/base.css" : "static/[name]-[hash][extname]",
-      },
+      // The worker for formulas needs Temml without the rest of the page.
+      output: { codeSplitting: { groups: [{ name: "temml", test: /temml\.m?js$/ }] } },
     },
   },
   test: { root: "tests/bot/web/page", testTimeout: 120_000 },

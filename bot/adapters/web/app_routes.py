@@ -55,5 +55,5 @@ async def _serve_worker(request: web.Request) -> web.Response:
 def _worker(version: str, *, with_reader: bool) -> StaticFile:
     """A browser installs the worker again whenever this text changes."""
     release = {"version": version, "files": offline_files(with_reader=with_reader)}
-    script = static.file_at("static/worker.js").content
+    script = static.file_at(static.path_of("worker/index.ts")).content
     return StaticFile.of("worker.js", f"const RELEASE = {json.dumps(release)};\n".encode() + script)

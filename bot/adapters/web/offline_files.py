@@ -11,7 +11,6 @@ from bot.core.i18n import LANGUAGES
 
 PAGE_NAME = "offline.html"
 TEXTS_NAME = "texts.json"
-_FORMULA_WORKER = "viewer/trial.ts"
 
 
 @cache
@@ -30,9 +29,9 @@ def all_texts() -> StaticFile:
 
 def offline_files(*, with_reader: bool) -> dict[str, str]:
     """Returns the tag of each file by its name. The reader is all that the page loads on demand."""
-    chunks = json.loads(static.file_at("manifest.json").content)
+    chunks = static.manifest()
     tags = {PAGE_NAME: offline_page().tag, TEXTS_NAME: all_texts().tag}
-    waiting, seen = [PAGE_NAME, *([_FORMULA_WORKER] if with_reader else [])], set[str]()
+    waiting, seen = [PAGE_NAME], set[str]()
     while waiting:
         if (key := waiting.pop()) in seen:
             continue

@@ -9,6 +9,7 @@ from urllib.parse import quote
 
 from aiohttp import web
 
+from bot.adapters.web import static
 from bot.core.i18n import AnyText, _, current_language
 from bot.core.references import plain_titles
 from documents.addresses import recording_type
@@ -41,7 +42,7 @@ _PAGE = """<!doctype html>
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <title>{title}</title>
-<link rel="stylesheet" href="../static/base.css">
+<link rel="stylesheet" href="../{styles}">
 <main class="placeholder"><h1>{title}</h1><p>{text}</p>{form}</main>
 </html>
 """
@@ -114,7 +115,13 @@ def json_response(data: object, status: int = 200) -> web.Response:
 
 def text_page(title: str, text: str, status: int, *, form: str = "") -> web.Response:
     """A page without scripts, for an address such as `download/CODE`, one folder deep. `form` is HTML."""
-    page = _PAGE.format(language=current_language(), title=escape(title), text=escape(text), form=form)
+    page = _PAGE.format(
+        language=current_language(),
+        styles=static.path_of("base.css"),
+        title=escape(title),
+        text=escape(text),
+        form=form,
+    )
     return web.Response(text=page, status=status, content_type="text/html", headers=_PAGE_HEADERS)
 
 

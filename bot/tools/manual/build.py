@@ -57,7 +57,7 @@ def sources(root: Path) -> dict[Path, Path]:
                 found.setdefault(target, Path("source", f"{name}.md"))
     return found | {
         path: Path(path.name)
-        for path in (HERE / "manual.css", ROOT / "bot/adapters/web/page/public/static/icon.svg")
+        for path in (HERE / "manual.css", ROOT / "bot/adapters/web/page/icon.svg")
     }
 
 

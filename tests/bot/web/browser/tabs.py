@@ -1,7 +1,6 @@
 """The page of the web chat in Chromium, used as a person would use it."""
 
 import asyncio
-import json
 import os
 import re
 from collections.abc import AsyncIterator, Awaitable, Callable
@@ -43,7 +42,7 @@ _TOO_WIDE = """() => [document.documentElement, document.body, ...document.query
 
 def script_of(module: str) -> str:
     """Returns the path from which the page loads a module that it imports on demand."""
-    return json.loads(static.file_at("manifest.json").content)[module]["file"]
+    return static.path_of(module)
 
 
 def require(is_there: object, missing: str) -> None:
@@ -282,7 +281,7 @@ class Tab:
     async def route(self, path: str, handle: Callable[[Route], Awaitable[None]]) -> None:
         """Hands all requests for the path to `handle`. Playwright's own `route` returns before a busy page
         knows of it, so this waits until a probe has been caught."""
-        probe = f"{self.url}static/base.css?probe"
+        probe = f"{self.url}static/icon-192.png?probe"
         await self.page.route(self.url + path, handle)
         await self.page.route(lambda url: url == probe, lambda route: route.fulfill(status=202))
         async with asyncio.timeout(SECONDS_MAX):

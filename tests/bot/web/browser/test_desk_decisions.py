@@ -25,7 +25,7 @@ from tests.seeds import seeds
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
-HAS_FIRST_SCRIPT = "() => performance.getEntries().some(({ name }) => name.endsWith('early_keys.js'))"
+HAS_FIRST_SCRIPT = "() => performance.getEntries().some(({ name }) => name.includes('/early_keys-'))"
 
 
 @pytest.mark.parametrize("seed", seeds(4))
@@ -113,7 +113,7 @@ async def test_a_sentence_stays_whole_while_the_page_loads(site: Site, late: str
     await tab.page.reload(wait_until="commit")
     request = await requests.get()
     await tab.page.wait_for_function(HAS_FIRST_SCRIPT)
-    await tab.page.evaluate("import('./static/early_keys.js').then(() => {})")
+    await tab.page.evaluate("(path) => import(`./${path}`).then(() => {})", script_of("desk/early_keys.ts"))
     await type_in_rhythm(tab, "st step? See 1", start)
     await request.continue_()
     await is_idle_at(tab, "S1")

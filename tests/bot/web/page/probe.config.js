@@ -3,8 +3,6 @@
 import { mergeConfig } from "vite";
 import page from "../../../../vite.config.ts";
 
-const { entryFileNames } = page.build.rolldownOptions.output;
-
 /** The page loads it at once, because a test may use it offline. */
 const script = { tag: "script", attrs: { type: "module", src: "static/probe.js" }, injectTo: "head" };
 
@@ -17,7 +15,7 @@ export default mergeConfig(page, {
       input: { probe: `${import.meta.dirname}/probe.js` },
       preserveEntrySignatures: "allow-extension",
       output: {
-        entryFileNames: (chunk) => (chunk.name === "probe" ? "static/probe.js" : entryFileNames(chunk)),
+        entryFileNames: ({ name }) => (name === "probe" ? "static/probe.js" : "static/[name]-[hash].js"),
       },
     },
   },

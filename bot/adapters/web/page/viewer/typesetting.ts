@@ -37,8 +37,9 @@ export function typeset(written: string, displayMode: boolean, target: HTMLEleme
 /** Even a short formula can take hours, as one with 30 nested \\llap. So a worker tries a student's first. */
 async function passesTrial(latex: string, displayMode: boolean, scope: FormulaScope) {
   if (!worker) {
-    worker = new Worker(new URL(/* @vite-ignore */ "trial.js", import.meta.url), { type: "module" });
-    await nextSize(START_MILLISECONDS_MAX);
+    const trial = await import("./trial").catch(() => null);
+    worker = trial && new Worker(trial.address, { type: "module" });
+    if (worker) await nextSize(START_MILLISECONDS_MAX);
   }
   if (!worker) {
     scope.milliseconds = Infinity; // it would not start for the next formula either

@@ -1,0 +1,1 @@
+import{t}from"./temml-BsVTbNup.js";var e=import.meta.url;function n({latex:e,displayMode:n}){try{return t.renderToString(e,{displayMode:n,throwOnError:!0}).length}catch{return 1/0}}globalThis.document||(addEventListener(`message`,({data:t})=>postMessage(n(t))),postMessage(n({latex:`\\frac{x^2}{2}`,displayMode:!0})));export{e as address};

@@ -1,1 +1,0 @@
-import{t}from"./temml-BsVTbNup.js";function e({latex:e,displayMode:n}){try{return t.renderToString(e,{displayMode:n,throwOnError:!0}).length}catch{return 1/0}}addEventListener(`message`,({data:t})=>postMessage(e(t))),postMessage(e({latex:`\\frac{x^2}{2}`,displayMode:!0}));
