@@ -1,4 +1,4 @@
-"""Creates the state of a class of any size without a cluster, for `bench.growth`."""
+"""Creates the state of a class of any size without a cluster, for `bench.places`."""
 
 import sys
 import time

@@ -1,4 +1,4 @@
-"""Lists that have pages, in the class of `bench.growth`."""
+"""Lists that have pages, in the class of `bench.places`."""
 
 import pytest
 
