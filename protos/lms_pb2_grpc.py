@@ -96,6 +96,11 @@ class LmsServiceStub:
                 request_serializer=protos_dot_lms__pb2.GetRequest.SerializeToString,
                 response_deserializer=protos_dot_lms__pb2.GetResponse.FromString,
                 _registered_method=True)
+        self.GetMany = channel.unary_unary(
+                '/lms.v1.LmsService/GetMany',
+                request_serializer=protos_dot_lms__pb2.GetManyRequest.SerializeToString,
+                response_deserializer=protos_dot_lms__pb2.GetManyResponse.FromString,
+                _registered_method=True)
         self.Upload = channel.stream_unary(
                 '/lms.v1.LmsService/Upload',
                 request_serializer=protos_dot_lms_dot_files__pb2.UploadRequest.SerializeToString,
@@ -265,6 +270,13 @@ class LmsServiceServicer:
 
     def Get(self, request, context):
         """Missing associated documentation comment in .proto file."""
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def GetMany(self, request, context):
+        """Answers several linearizable reads after one round of Raft. Each sees every write that was acknowledged before the call.
+        """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
@@ -460,6 +472,11 @@ def add_LmsServiceServicer_to_server(servicer, server):
                     servicer.Get,
                     request_deserializer=protos_dot_lms__pb2.GetRequest.FromString,
                     response_serializer=protos_dot_lms__pb2.GetResponse.SerializeToString,
+            ),
+            'GetMany': grpc.unary_unary_rpc_method_handler(
+                    servicer.GetMany,
+                    request_deserializer=protos_dot_lms__pb2.GetManyRequest.FromString,
+                    response_serializer=protos_dot_lms__pb2.GetManyResponse.SerializeToString,
             ),
             'Upload': grpc.stream_unary_rpc_method_handler(
                     servicer.Upload,
@@ -832,6 +849,33 @@ class LmsService:
             '/lms.v1.LmsService/Get',
             protos_dot_lms__pb2.GetRequest.SerializeToString,
             protos_dot_lms__pb2.GetResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def GetMany(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/lms.v1.LmsService/GetMany',
+            protos_dot_lms__pb2.GetManyRequest.SerializeToString,
+            protos_dot_lms__pb2.GetManyResponse.FromString,
             options,
             channel_credentials,
             insecure,

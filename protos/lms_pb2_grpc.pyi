@@ -951,6 +951,8 @@ class LmsServiceStub:
     Post: _grpc.UnaryUnaryMultiCallable[_lms_pb2.PostRequest, _lms_pb2.PostResponse]
     """Creates or changes one item. Returns when a majority has stored it and this node has applied it."""
     Get: _grpc.UnaryUnaryMultiCallable[_lms_pb2.GetRequest, _lms_pb2.GetResponse]
+    GetMany: _grpc.UnaryUnaryMultiCallable[_lms_pb2.GetManyRequest, _lms_pb2.GetManyResponse]
+    """Answers several linearizable reads after one round of Raft. Each sees every write that was acknowledged before the call."""
     Upload: _grpc.StreamUnaryMultiCallable[_files_pb2.UploadRequest, _files_pb2.UploadResponse]
     """Stores a file on a majority of the nodes. A post by the same user can then refer to it."""
     CheckUpload: _grpc.UnaryUnaryMultiCallable[_files_pb2.CheckUploadRequest, _files_pb2.CheckUploadResponse]
@@ -1013,6 +1015,8 @@ class LmsServiceAsyncStub(LmsServiceStub):
     Post: _aio.UnaryUnaryMultiCallable[_lms_pb2.PostRequest, _lms_pb2.PostResponse]  # type: ignore[assignment]
     """Creates or changes one item. Returns when a majority has stored it and this node has applied it."""
     Get: _aio.UnaryUnaryMultiCallable[_lms_pb2.GetRequest, _lms_pb2.GetResponse]  # type: ignore[assignment]
+    GetMany: _aio.UnaryUnaryMultiCallable[_lms_pb2.GetManyRequest, _lms_pb2.GetManyResponse]  # type: ignore[assignment]
+    """Answers several linearizable reads after one round of Raft. Each sees every write that was acknowledged before the call."""
     Upload: _aio.StreamUnaryMultiCallable[_files_pb2.UploadRequest, _files_pb2.UploadResponse]  # type: ignore[assignment]
     """Stores a file on a majority of the nodes. A post by the same user can then refer to it."""
     CheckUpload: _aio.UnaryUnaryMultiCallable[_files_pb2.CheckUploadRequest, _files_pb2.CheckUploadResponse]  # type: ignore[assignment]
@@ -1132,6 +1136,14 @@ class LmsServiceServicer(metaclass=_abc_1.ABCMeta):
         request: _lms_pb2.GetRequest,
         context: _ServicerContext,
     ) -> _typing.Union[_lms_pb2.GetResponse, _abc.Awaitable[_lms_pb2.GetResponse]]: ...
+
+    @_abc_1.abstractmethod
+    def GetMany(
+        self,
+        request: _lms_pb2.GetManyRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lms_pb2.GetManyResponse, _abc.Awaitable[_lms_pb2.GetManyResponse]]:
+        """Answers several linearizable reads after one round of Raft. Each sees every write that was acknowledged before the call."""
 
     @_abc_1.abstractmethod
     def Upload(

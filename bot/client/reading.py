@@ -1,6 +1,6 @@
 """Reads items and lists, in the client's term and sections."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from typing import Any, Unpack
 
 from google.protobuf.message import Message
@@ -20,6 +20,7 @@ from bot.client.types import (
     message_with,
 )
 from bot.client.values import Filter, Readable
+from bot.core.call_options import ReadAhead
 from bot.core.context import using
 from bot.core.previews.rehearsal import REHEARSING
 from protos import lms_pb2
@@ -50,7 +51,18 @@ class ReadingCalls(Connection):
 
     def _read_ahead(self, request: lms_pb2.GetRequest) -> lms_pb2.GetResponse | None:
         ahead = self.options.read_ahead
-        return ahead.responses.get(self._key_of(request)) if ahead else None
+        if ahead is None:
+            return None
+        ahead.asked[request.SerializeToString()] = None
+        return ahead.responses.get(self._key_of(request))
+
+    async def read_at_once(self, requests: Sequence[lms_pb2.GetRequest]) -> ReadAhead:
+        """Makes the reads with one call. Those that the node leaves out are made when they are needed."""
+        several = lms_pb2.GetManyRequest(requests=requests)
+        found = (await self._call(lambda stub: stub.GetMany, several, READ_SECONDS, self._bearer)).responses
+        return ReadAhead(
+            responses={self._key_of(each): found[at] for at, each in enumerate(requests) if at in found}
+        )
 
     def _key_of(self, request: lms_pb2.GetRequest) -> tuple[str, bytes]:
         """Returns the key under which the response is kept. Another session must not get it."""

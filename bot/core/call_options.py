@@ -35,11 +35,14 @@ class PressTimes:
 
 @dataclass(frozen=True, slots=True)
 class ReadAhead:
-    """Reads that travel with a post, so that each needs no call and no round of Raft of its own."""
+    """Reads that are made before their turn, so that each needs no call and no round of Raft of its own."""
 
-    wanted: Sequence[tuple[type, str]]
+    wanted: Sequence[tuple[type, str]] = ()
+    """They travel with each post."""
     responses: dict[object, Any] = field(default_factory=dict)
-    """Those that came with the last post. It may have brought none."""
+    """Those that came with the last post, or at the beginning of a page. There may be none."""
+    asked: dict[bytes, None] = field(default_factory=dict)
+    """The requests that were made with this option, in their order."""
 
 
 class SharedReads:

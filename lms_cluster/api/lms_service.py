@@ -1,6 +1,7 @@
 """LmsService: the calls of the bot and other clients."""
 
 from collections.abc import AsyncIterator, Iterable
+from contextlib import suppress
 from dataclasses import dataclass, replace
 
 from lms_cluster.api.anonymous_files import AnonymousFiles
@@ -60,7 +61,9 @@ STALE_AFTER_SECONDS = 0.5
 FILES_SHARE = 0.7
 """The share of the remaining time for which a read waits for the students' versions of its files."""
 
-AFTER_POST_BYTES_MAX = 1024 * 1024
+SEVERAL_READS_BYTES_MAX = 1024 * 1024
+SEVERAL_READS_SHARE = 0.3
+"""Of several reads, none begins after this share of the time."""
 MEANING_SECONDS = 1.5
 """A search waits this long for the tutor."""
 MEANING_SHARE = 0.7
@@ -288,6 +291,12 @@ class LmsService(LmsServiceServicer):
             return await self.reads.get(request, session_token_sha256(context), deadline)
 
     @unary
+    async def GetMany(self, request: lms.GetManyRequest, context: Context) -> lms.GetManyResponse:  # noqa: N802
+        deadline = _deadline(context, READ_SECONDS)
+        with self._admission.admitted():
+            return await self.reads.get_many(request.requests, session_token_sha256(context), deadline)
+
+    @unary
     async def CorrectSpelling(  # noqa: N802
         self, request: lms.CorrectSpellingRequest, context: Context
     ) -> lms.CorrectSpellingResponse:
@@ -355,6 +364,28 @@ class Reads:
     async def get(self, request: lms.GetRequest, token_sha256: bytes, deadline: Deadline) -> lms.GetResponse:
         """Raises LmsError. Without a quorum, only linearizable reads fail."""
         stale = await self._may_be_stale(request, deadline)
+        return await self._answer(request, token_sha256, deadline, stale=stale)
+
+    async def get_many(
+        self, requests: Iterable[lms.GetRequest], token_sha256: bytes, deadline: Deadline
+    ) -> lms.GetManyResponse:
+        """Raises LmsError NO_QUORUM."""
+        await self._reader.barrier(deadline)
+        last_begin = Deadline.after(SEVERAL_READS_SHARE * deadline.remaining())
+        responses, size = {}, 0
+        for position, request in enumerate(requests):
+            with suppress(LmsError):
+                response = await self._answer(request, token_sha256, deadline, stale=False)
+                if (size := size + response.ByteSize()) > SEVERAL_READS_BYTES_MAX:
+                    break
+                responses[position] = response
+            if not last_begin.remaining():
+                break
+        return lms.GetManyResponse(responses=responses)
+
+    async def _answer(
+        self, request: lms.GetRequest, token_sha256: bytes, deadline: Deadline, *, stale: bool
+    ) -> lms.GetResponse:
         if not stale and self._would_be_outdated(request, token_sha256):
             update = Command(update_calculated_grades=UpdateCalculatedGrades())
             await self._proposer.propose_own(update, deadline=deadline)
@@ -381,7 +412,7 @@ class Reads:
             responses = [await self._items(each, token_sha256, deadline, WORDS_ALONE) for each in requests]
         except LmsError:
             return []
-        return responses if sum(each.ByteSize() for each in responses) <= AFTER_POST_BYTES_MAX else []
+        return responses if sum(each.ByteSize() for each in responses) <= SEVERAL_READS_BYTES_MAX else []
 
     async def _search_hits(
         self, request: lms.GetRequest, token_sha256: bytes, deadline: Deadline

@@ -28,6 +28,7 @@ from tests.secrecy.model import Person, is_staff
 from tests.secrecy.story import Story, markers_in
 
 CALLS = {"Post", "Get", "Download", "Watch", "Recheck", "CorrectSpelling", "GetSupportContact", "GetCalendar"}
+CALLS |= {"GetMany"}  # It returns responses of Get.
 """Those of LmsService whose results are checked."""
 CALLS_ABOUT_CALLER = {"Login", "Logout", "Upload", "CheckUpload", "AskToJoin", "CheckJoinRequests"}
 CALLS_ABOUT_CALLER |= {"BeginProviderSignIn", "FinishProviderSignIn"}

@@ -2,8 +2,9 @@
 
 import asyncio
 import re
-from dataclasses import replace
+from dataclasses import asdict, replace
 from functools import partial
+from typing import Any, cast
 
 from aiohttp import web
 
@@ -51,6 +52,7 @@ class ActionRoutes:
         body = await body_of(self._with_limit(request, action))
         chat = _admitted(request, action, body)
         call = self._call(action, body)
+        is_place = action.name in self._adapter.registry.commands or action.name in _OTHER_PLACES
         lists: list[Listed] = []
         try:
             if action.is_field:
@@ -62,7 +64,7 @@ class ActionRoutes:
                         outcome = await self._write(request, call, body, chat.incoming.files)
                     else:
                         with using(LISTED, lists):
-                            outcome = await run_action(chat, call)
+                            outcome = await (self._read_place if is_place else run_action)(chat, call)
         except TimeoutError:
             if action.writes:
                 return json_response({}, 202)
@@ -72,13 +74,22 @@ class ActionRoutes:
                 await self._adapter.engine.report_ended(chat.incoming.chat, chat.token)
             raise
         require_owner(body, chat.incoming.chat, self._adapter.store.load(chat.incoming.chat))
-        is_place = action.name in self._adapter.registry.commands or action.name in _OTHER_PLACES
         if is_place and not (action.writes or outcome.reply.refused):
             self._adapter.engine.memories.note_place(
                 chat, action.name, call.request, outcome.reply.result, lists
             )
+        shown = _shown(outcome)
+        is_in_turn = action.writes and not action.is_field
+        if is_in_turn and (change := self._adapter.overviews.own_change(chat.incoming.chat)):
+            shown["overview"] = change
         is_foreign = self._adapter.timelines.is_foreign(page_cursor(request))
-        return json_response(_shown(outcome) | ({"reset": True} if is_foreign else {}))
+        return json_response(shown | ({"reset": True} if is_foreign else {}))
+
+    async def _read_place(self, chat: ChatConversation, call: ActionCall) -> ActionOutcome:
+        fields = asdict(cast(Any, call.request))
+        item = fields.pop("item", "") or fields.pop("thread", "")
+        async with self._adapter.place_reads.visit(chat, f"{call.action.name} {fields}", item) as reading:
+            return await run_action(reading, call)
 
     def _with_limit(self, request: web.Request, action: Action) -> web.Request:
         """A type of request can allow its roles a larger body with `BYTES_MAX`."""

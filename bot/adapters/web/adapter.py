@@ -19,6 +19,7 @@ from bot.adapters.web.idle_time import IdleTime
 from bot.adapters.web.kept_archives import encoded_members
 from bot.adapters.web.live_polls import LivePolls
 from bot.adapters.web.overviews import Overviews
+from bot.adapters.web.place_reads import PlaceReads
 from bot.adapters.web.recipients import Recipients
 from bot.adapters.web.records import Records
 from bot.adapters.web.retractions import Retractions
@@ -133,7 +134,8 @@ class WebAdapter:
     def __post_init__(self) -> None:
         self.timelines = Timelines(self.store, self.clock)
         self.browsers = Browsers(self.store, self.timelines, self.clock)
-        self.overviews = Overviews(self.registry, self.timelines, self.clock)
+        self.place_reads = PlaceReads(self.client)
+        self.overviews = Overviews(self.registry, self.timelines, self.place_reads, self.clock)
         self.polls = LivePolls(self.timelines, self.clock)
         self.retractions = Retractions(self.client, self.store, self.timelines, self.registry)
         self.recipients = Recipients(self.registry, self.store, self.clock)

@@ -3,6 +3,7 @@
 import asyncio
 from collections import defaultdict, deque
 from collections.abc import Callable, Iterable
+from contextlib import nullcontext
 from dataclasses import dataclass, field, replace
 from datetime import datetime
 from itertools import count
@@ -10,6 +11,7 @@ from itertools import count
 from cachetools import LRUCache
 
 from bot.adapters.web import drawing, limits
+from bot.adapters.web.place_reads import PlaceReads
 from bot.adapters.web.timelines import Timelines
 from bot.client import Event
 from bot.core.chat_state import ChatState, Session
@@ -47,6 +49,8 @@ class _Entry:
     submission_times: deque[float] = field(default_factory=lambda: deque(maxlen=RUSH_SUBMISSIONS))
     is_paused: bool = False
     """The change for the latest submissions is still to be reported."""
+    own_change: Json | None = None
+    """The versions before and after the chat's latest write."""
 
     def note_writes(self, writer: ChatConversation) -> bool:
         commands = writer.outcome.saved_by
@@ -55,7 +59,10 @@ class _Entry:
 
 
 class Overviews:
-    def __init__(self, registry: Registry, timelines: Timelines, clock: Callable[[], float]) -> None:
+    def __init__(
+        self, registry: Registry, timelines: Timelines, place_reads: PlaceReads, clock: Callable[[], float]
+    ) -> None:
+        self._place_reads = place_reads
         self._registry = registry
         self._source = registry.overviews
         self._timelines = timelines
@@ -82,7 +89,11 @@ class Overviews:
                 entry.revisions = dict.fromkeys(TOPICS, next(self._versions))
                 entry.changes_at = None
             version, revisions = entry.version, dict(entry.revisions)
-            screen = await entry.overview.screen(chat, chat.state.looked_at)
+            keeps_parts = chat.role is Role.STUDENT and not is_fresh
+            async with (
+                nullcontext(chat) if keeps_parts else self._place_reads.visit(chat, "overview") as reading
+            ):
+                screen = await entry.overview.screen(reading, chat.state.looked_at)
             # An update for another reason does not put the expiry off.
             changes_at = entry.changes_at = min(
                 filter(None, (entry.changes_at, screen.changes_at)), default=None
@@ -151,12 +162,19 @@ class Overviews:
             latest = sorted((conversation.state.looked_at | looks).items(), key=lambda each: each[1])
             conversation.state = replace(conversation.state, looked_at=dict(latest[-LOOKS_MAX:]))
         if entry := self._entries.get(chat):
+            version, entry.own_change = entry.version, None
             if entry.note_writes(conversation) or _shown_of(before) != _shown_of(conversation.state):
                 self._changed(chat, entry)
+                entry.own_change = {"before": version, "after": entry.version}
             elif looks:
                 self._changed(chat, entry, ())
         if outcome.saved_by and conversation.signed_in:
             self._note_elsewhere(conversation)
+
+    def own_change(self, chat: str) -> Json | None:
+        """A screen that knows what it has written need not read everything again for this change."""
+        entry = self._entries.get(chat)
+        return entry.own_change if entry else None
 
     def _note_elsewhere(self, writer: ChatConversation) -> None:
         """No event reports a write to its author's other browsers, or a draft to colleagues."""

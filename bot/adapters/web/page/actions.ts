@@ -18,6 +18,8 @@ export type Outcome<Result> = {
   reason?: string;
   /** The data of the button that takes it back. */
   undo?: string;
+  /** The versions of the overview, if the write has changed it. */
+  overview?: { before: number; after: number };
   /** Effects that the user has not seen; nothing is saved. */
   question?: { spans: Span[]; effects: string };
 };

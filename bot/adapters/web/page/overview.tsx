@@ -68,9 +68,10 @@ export function followOverview() {
     if (!user || document.hidden || isReading) return;
     const hasChanged = !screen || !times.fresh || (version !== screen.version && version !== askedFor);
     if (hasChanged) times.late ||= now() + LATE_SECONDS * (0.5 + Math.random() / 2);
+    let changeAt = !screen || isInView ? 0 : times.late;
     // The gradebook follows changes by itself, and its edits must not each count the work of the class.
-    const isUrgent = !screen || (isInView && navigation.state.address !== GRADEBOOK);
-    const at = Math.min(times.expires, staleAt, hasChanged ? (isUrgent ? 0 : times.late) : Infinity);
+    if (screen && isInView && navigation.state.address === GRADEBOOK) changeAt = times.expires;
+    const at = Math.min(times.expires, staleAt, hasChanged ? changeAt : Infinity);
     const seconds = Math.min(Math.max(at, times.earliest) - now(), WAIT_SECONDS_MAX);
     timer = setTimeout(read, Math.max(0, seconds) * 1000);
   }

@@ -1,8 +1,13 @@
 """Counts what the page asks of the server."""
 
+from datetime import timedelta
+
 import pytest
 from aiohttp import web
 from playwright.async_api import expect
+
+from tests.bot.web.browser.desk import open_grid, scores
+from tests.bot.web.documents import Course
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -25,3 +30,22 @@ async def test_a_second_visit_asks_for_no_file_but_the_page(site, monkeypatch) -
     await ada.page.goto(f"{ada.url}#assignments")
     await expect(ada.view).to_contain_text("No assignments")
     assert [each for each in paths if not each.startswith("api/")] == [""]
+
+
+async def test_an_edit_reads_its_own_row_and_a_colleagues_edit_reads_all(site, monkeypatch) -> None:
+    monkeypatch.setattr("bot.commands.overview.for_staff.FRESH", timedelta(hours=1))
+    await Course(site.client).assign()
+    colleague, grace, asked = await site.other("alan"), await open_grid(site), []
+    page = grace.page
+    page.on("request", lambda sent: "api/events" in sent.url or asked.append(sent))
+    async with page.expect_response(lambda response: "api/events" in response.url):
+        await page.keyboard.type("7\n")
+    await expect(grace.view.get_by_role("row", name="Ada")).to_contain_text("7 / 20")
+    await expect(grace.view.locator(".is-unsaved")).to_have_count(0)
+    await colleague.say("/grade A1 linus 9")
+    await expect(scores(grace).last).to_have_text("9*")
+    assert [each.url.rpartition("/")[2] for each in asked] == ["enter_scores", *["gradebook_rows"] * 2]
+    assert [each.post_data_json["data"]["students"] for each in asked[1:]] == [
+        ["ada"],
+        ["ada", "edsger", "linus"],
+    ]

@@ -33,6 +33,9 @@ export const book = new Store(empty());
 let current: Set<string> = new Set();
 /** When each row was last edited; a read that began earlier is outdated. */
 const editedAt: Map<string, number> = new Map();
+/** For each version of the overview that an edit in this grid has caused, the version before it. */
+const ownChanges: Map<number, number> = new Map();
+let notedVersion = 0;
 let near = { first: 0, end: 0 };
 let needsOrder = true;
 let isFollowing = false;
@@ -43,18 +46,22 @@ let timer = 0;
 chat.subscribe((before) => {
   if (chat.state.generation === before.generation) return;
   editedAt.clear();
+  ownChanges.clear();
   book.set(empty());
 });
 
 actions.subscribe((before) => {
   const { done } = actions.state;
   if (done === before.done || done?.item.name !== "enter_scores") return;
+  const { result, overview: change } = done.outcome;
   const rows = new Map(book.state.rows);
-  for (const { assignment, cells } of (done.outcome.result as GridEdit | undefined)?.columns ?? []) {
+  current = new Set(current); // a read that is under way must not make the edited rows current
+  for (const { assignment, cells } of (result as GridEdit | undefined)?.columns ?? []) {
     const at = columnNumber(assignment);
     for (const { student, seen } of cells) {
       const row = rows.get(student);
       editedAt.set(student, performance.now());
+      for (const each of [student, ...(row?.cells[at]?.teammates ?? [])]) current.delete(each);
       if (row && at >= 0)
         rows.set(student, {
           ...row,
@@ -63,8 +70,21 @@ actions.subscribe((before) => {
     }
   }
   book.set({ rows });
-  renew();
+  if (!result) renew();
+  else if (change) ownChanges.set(change.after, change.before);
+  noteVersion();
+  void read();
 });
+
+/** Renews all rows if anything but the edits in this grid has changed the overview. */
+function noteVersion() {
+  // Its outcome will say which version is its own.
+  if (actions.state.items.some(({ name, failure }) => name === "enter_scores" && !failure)) return;
+  let version = chat.state.overview;
+  while (version !== notedVersion && ownChanges.has(version)) version = ownChanges.get(version) as number;
+  if (version !== notedVersion) renew();
+  notedVersion = chat.state.overview;
+}
 
 export const columnNumber = (assignment: string) =>
   book.state.columns.findIndex(({ assignmentId }) => assignmentId === assignment);
@@ -87,7 +107,8 @@ export function follow() {
       const hasReply =
         chat.state.news !== before.news && chat.state.news.some(({ kind }) => kind !== "notification");
       needsOrder ||= hasReply;
-      if (hasReply || chat.state.overview !== before.overview) renew();
+      if (hasReply) renew();
+      noteVersion();
     }),
     overview.subscribe(
       (before) => overview.state.screen?.revisions.work === before.screen?.revisions.work || renew(),
@@ -95,6 +116,7 @@ export function follow() {
   ];
   document.addEventListener("visibilitychange", renew);
   isFollowing = true;
+  notedVersion = chat.state.overview;
   setFilter({ ...book.state.filter });
   return () => {
     isFollowing = false;
