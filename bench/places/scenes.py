@@ -1,7 +1,4 @@
-"""What a whole class does at once, and the edit of a grade, with the requests that the real page makes.
-
-tests/bot/web/browser/test_requests.py checks those requests in a browser.
-"""
+"""What a whole class does at once, and the edit of a grade, with the requests that the real page makes."""
 
 import re
 from contextlib import AsyncExitStack
