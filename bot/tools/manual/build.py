@@ -56,8 +56,7 @@ def sources(root: Path) -> dict[Path, Path]:
                 name = "-".join(target.relative_to(root).parts).removesuffix(".md").lstrip(".")
                 found.setdefault(target, Path("source", f"{name}.md"))
     return found | {
-        path: Path(path.name)
-        for path in (HERE / "manual.css", ROOT / "bot/adapters/web/page/icon.svg")
+        path: Path(path.name) for path in (HERE / "manual.css", ROOT / "bot/adapters/web/page/icon.svg")
     }
 
 
