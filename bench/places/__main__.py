@@ -10,7 +10,7 @@ from math import nan
 from pathlib import Path
 from statistics import median
 
-from bench import places
+from bench import idle, places
 from bench.large_class import ASSIGNMENTS_MIN, Size
 from bench.places.scenes import Visitors
 from bench.places.servers import Servers, running
@@ -80,6 +80,8 @@ def main() -> None:
             snapshot = Path(given.keep or temporary, "-".join(map(str, size)), "class.db").resolve()
             classes[count] = asyncio.run(measure(checkouts, snapshot, size, given.runs, given.only))
     print_table(classes)
+    if not given.only:
+        idle.compare(checkouts[1:])
 
 
 if __name__ == "__main__":
