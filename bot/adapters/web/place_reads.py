@@ -16,6 +16,7 @@ from google.protobuf.message import Message
 
 from bot.client import LmsClient
 from bot.core.call_options import ReadAhead
+from bot.core.errors import ignoring
 from bot.core.messages import Role
 from bot.core.turn.conversation import ChatConversation
 from protos.limits import READS_AT_ONCE_MAX
@@ -55,7 +56,8 @@ class PlaceReads:
             new_subjects = {old: new for old, new in zip(last.subjects, subjects, strict=True) if old != new}
             for request in requests if new_subjects else ():
                 _replace_texts(request, new_subjects)
-            ahead = await self._client.as_user(chat.token).read_at_once(requests)
+            with ignoring("INVALID_ARGUMENT"):  # The item can be any text, which the place then refuses.
+                ahead = await self._client.as_user(chat.token).read_at_once(requests)
         try:
             yield chat.with_options(replace(chat.options, read_ahead=ahead))
         finally:
