@@ -138,7 +138,8 @@ def _answered(own: set[str]) -> dict[str, Any]:
     methods = lms_pb2.DESCRIPTOR.services_by_name["LmsService"].methods
     waiting = [*(method.output_type for method in methods), *(_MESSAGES[name] for name in _ONLY_SENT)]
     found = _reachable([*waiting, *_types_of(_RULES)], own)
-    return {name: each for name, each in found.items() if name != "Item" and not name.endswith("Response")}
+    envelopes = re.compile(r"Item|\w+Response|ResponsesEntry")
+    return {name: each for name, each in found.items() if not envelopes.fullmatch(name)}
 
 
 def _reachable(waiting: list[Any], own: set[str]) -> dict[str, Any]:

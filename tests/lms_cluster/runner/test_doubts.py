@@ -69,7 +69,9 @@ def test_an_error_of_the_tests_after_their_imports_costs_no_points() -> None:
     assert "TypeError" in report(tree, {"hw.py": RIGHT}, full_score=4 * SCORE_UNIT).failure_detail
 
 
-@pytest.mark.parametrize(("module", "advice"), [("hw", "PYTHONPATH"), ("flask", "./cluster.sh runner PACKAGE")])
+@pytest.mark.parametrize(
+    ("module", "advice"), [("hw", "PYTHONPATH"), ("flask", "./cluster.sh runner PACKAGE")]
+)
 def test_what_is_not_installed_is_named(module: str, advice: str) -> None:
     step = {"setup-command": "pip install -e .", "command": "python3 -IS hw/a.py"}
     tree = {WORKFLOW: workflow({"command": "cat hw/a.py"}, step), "hw/a.py": WRONG}
