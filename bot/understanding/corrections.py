@@ -157,8 +157,11 @@ async def _changed(
     command = message.chat.registry.commands[dialog.command]
     given = {name: word for name, word in dialog.words.items() if name != dialog.asking}
     known = _as_options(command, given | unfinished(command, dialog), spans)
+    feedback = None
     if dialog.confirmed and command.grades and {"submission", "points"} <= {span.arg for span in spans}:
-        known.pop("feedback", None)  # "and Ben 10" is a grade of its own, unlike "the same for Ben"
+        feedback = known.pop(
+            "feedback", None
+        )  # "and Ben 10" is a grade of its own, unlike "the same for Ben"
     added = [] if dialog.confirmed or command.collects else _added_targets(command, message.text, spans)
     has_values = any(command.arg(span.arg) for span in spans if span not in added)
     spans = [
@@ -180,6 +183,8 @@ async def _changed(
     )
     if reading.sense is Sense.UNCLEAR:
         return reading
+    if feedback and reading.words.get("submission") == given.get("submission"):
+        reading = replace(reading, words={"feedback": feedback, **reading.words})
     if not dialog.asking:
         reading = with_own_words(message.chat, reading, message.text)
     if spans:

@@ -15,6 +15,7 @@ pytestmark = pytest.mark.slow
 USUAL_DAYS = {"A2": 10, "A3": 17}
 """Of the counter and of Five logs."""
 FOR_BILAL = "give [student: Bilal] [due: three more days] for [assignment: Five logs]"
+ELEVEN_POINTS = "[submission.student: Dmitri] [points: 11] on [submission.assignment: hw1]"
 FOR_CARMEN = "wrong person, I meant [student: Carmen]"
 
 
@@ -73,6 +74,29 @@ async def test_one_name_of_a_list_is_replaced(staff: Person, say: Say) -> None:
     await say("correction", "not [old: Amara], I meant [student: Carmen]")
     await staff.press("Confirm")
     assert await extensions(staff) == {"A3 bilal": 20, "A3 carmen": 20}
+
+
+@pytest.mark.parametrize(
+    "correction", ["oops, I meant [points: 17] for [submission.student: Dmitri]", "no, [points: 17]"]
+)
+async def test_corrected_points_keep_the_feedback(staff: Person, say: Say, correction: str) -> None:
+    await say("grade", f"{ELEVEN_POINTS}, [feedback: forgot the clock]")
+    await staff.press("Confirm")
+    await say("correction", correction)
+    await staff.press("Save 17")
+    shown = await staff.say("/submissions S4")
+    assert "17 / 20" in shown and "forgot the clock" in shown
+
+
+async def test_a_grade_is_saved_although_the_undo_removes_the_one_that_it_overwrites(
+    staff: Person, say: Say
+) -> None:
+    with patch("bot.core.turn.dialog_steps.overwrites", return_value=False):
+        await say("grade", ELEVEN_POINTS)
+        await staff.press("Confirm")
+        assert "which is undone" in await say("correction", "no, [points: 17]")
+        await staff.press("Save 17")
+    assert "17 / 20" in await staff.say("/submissions S4")
 
 
 async def test_points_move_to_the_right_student(staff: Person, say: Say) -> None:

@@ -11,6 +11,7 @@ from dataclasses import replace
 from bot.core.bad_values import BadValue
 from bot.core.chat_state import Batch, Dialog, Replaced
 from bot.core.command import Command
+from bot.core.declarations.arg_kinds import VersionOption
 from bot.core.declarations.confirmation import PREPARED
 from bot.core.dialogs.cards import Cards
 from bot.core.dialogs.dialog_replies import Advance, DialogReplies
@@ -61,8 +62,7 @@ class Replacements:
             return
         if (current.words, current.effects) == (new.words, new.effects) and not new.batch:
             # The user has agreed to the undo, so what that alters in the new write needs no further card.
-            with suppress(BadValue, LmsError):
-                new = await self._redrawn(command, new)
+            new = await self._after_undo(command, new)
         elif new.batch and await self._has_outdated_row(command, new.batch):
             new = _anew(command, new, steps.rows_of(command, new))
         await self._advance(new)
@@ -74,6 +74,18 @@ class Replacements:
         """Returns the dialog with the input and the effects that its card would have now."""
         self._chat.running = dialog
         return (await Cards(self._chat, {}).draw(command, dialog)).dialog
+
+    async def _after_undo(self, command: Command, dialog: Dialog) -> Dialog:
+        """The undo may have removed what the user has agreed to overwrite."""
+        versions = {arg.name for arg in command.args if isinstance(arg, VersionOption)}
+        unseen = {name: word for name, word in dialog.words.items() if name not in versions}
+        for each in replace(dialog, words=unseen), dialog:
+            self._chat.running = each
+            with suppress(BadValue, LmsError):
+                drawn = await Cards(self._chat, {}).draw(command, each)
+                if not drawn.rejected:
+                    return drawn.dialog
+        return dialog
 
     async def _has_outdated_row(self, command: Command, batch: Batch) -> bool:
         """The undo has also taken back the rows that stay. They would be refused, so they need a new card."""
