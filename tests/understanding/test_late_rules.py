@@ -3,6 +3,7 @@
 import pytest
 
 from tests.understanding.course import Course, Person
+from tests.understanding.marked import Say
 
 pytestmark = pytest.mark.slow
 
@@ -92,6 +93,17 @@ async def test_the_cutoff_of_new_work_counts_from_its_due_date(staff: Person) ->
 async def test_the_default_of_the_course_ends_with_a_step(staff: Person) -> None:
     await staff.say("25% off if late, max 5 days late")
     assert _rule(staff) == {"late": "25% at once, 100% after 5 days"}
+
+
+@pytest.mark.parametrize(
+    ("rate", "rule"),
+    [("per late day", "20%/day"), ("for each started hour", "20%/hour"), ("", "20% at once")],
+)
+async def test_a_rate_without_a_tag_is_not_deducted_only_once(
+    staff: Person, say: Say, rate: str, rule: str
+) -> None:
+    await say("changeassignment", f"[assignment: A3] is penalized [late.percent: 20%] {rate}")
+    assert _rule(staff) == {"late": rule}
 
 
 async def test_a_limit_corrects_the_card_and_a_whole_rule_replaces_a_rate(staff: Person) -> None:

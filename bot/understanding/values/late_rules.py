@@ -41,6 +41,7 @@ _LOSS = re.compile(
     r"|-@|@ penalty",
     re.IGNORECASE,
 )
+_PER = re.compile(r"\b(?:per|each|every) (?:[a-z]+ )?(?P<unit>day|hour|week)\b", re.IGNORECASE)
 _HANDING_IN = re.compile(r"\b(?:(?:hand|turn)\w* (?:it )?in|submit\w*|abgabe)\b.*@(?! late)", re.IGNORECASE)
 _WHOLE_RULE = re.compile(r"\b(?:loses?|costs?) @|@ (?:off|(?:penalty )?(?:if|when))\b", re.IGNORECASE)
 _CLAUSE_END = re.compile(r"[,;:\n]|(?<!max)\.(?!\d)|\b(?:and|but|then|und|aber|dann)\b", re.IGNORECASE)
@@ -50,7 +51,7 @@ def with_late_rule(source: Source, command: Command, spans: list[Span]) -> list[
     """Turns credit into a deduction. The end of late work is the cut-off, if the command has one."""
     if not command.arg(LATE):
         return spans
-    spans = _with_credit(source, spans)
+    spans = _with_credit(source, _with_rate(source, spans))
     spans = [_as_said(source, command, span, spans) for span in spans]
     ends = [span for span in spans if span.tag == UNTIL]
     if command.arg("cutoff"):
@@ -100,6 +101,16 @@ def is_whole_rule(source: Source, spans: Sequence[Span]) -> bool:
         return False
     percents = (span for span in spans if span.slot == PERCENT)
     return any(span.fixed or _WHOLE_RULE.search(_clause(source, span, spans)) for span in percents)
+
+
+def _with_rate(source: Source, spans: list[Span]) -> list[Span]:
+    """A percentage whose rate has no tag would be deducted only once."""
+    place = source.place or range(len(source.text))
+    for found in _PER.finditer(source.free_text(spans), place.start, place.stop):
+        rate = Span(f"{RATE}={found['unit'].lower()}", *found.span())
+        if any(_precedes(source, each, rate) for each in spans if each.slot == PERCENT):
+            spans = sorted([*spans, rate], key=lambda span: span.start)
+    return spans
 
 
 def _with_credit(source: Source, spans: list[Span]) -> list[Span]:

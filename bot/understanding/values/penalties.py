@@ -116,7 +116,7 @@ def _deduction(slot: Slot, span: Span, *, is_credit: bool) -> int | None:
     """Points are a percentage only of one assignment, and only if that is a whole number."""
     percent = _percent(slot.word(span))
     if percent is None or not _IN_POINTS.match(slot.job.source.text, span.start):
-        return _ALL - percent if is_credit and percent is not None else percent
+        return _ALL - percent if is_credit and percent is not None and percent <= _ALL else percent
     share = divmod(_ALL * percent, slot.assignment.maximum) if slot.assignment else None
     if share is None or share[1]:
         slot.give_up([span])
