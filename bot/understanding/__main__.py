@@ -50,7 +50,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--lessons", type=int, default=MESSAGES, help="how many messages the encoder reads")
     parser.add_argument("--output", type=Path, default=FILE)
-    parser.add_argument("--start", type=Path, metavar="FILE", help="go on from these weights")
+    parser.add_argument("--start", type=Path, metavar="FILE", help="add only new outputs to these weights")
     parser.add_argument("--talk", type=Path, metavar="FILE", help="messages that ask for nothing, one a line")
     options = parser.parse_args()
     lines = options.talk.read_text(encoding="utf-8").splitlines() if options.talk else []

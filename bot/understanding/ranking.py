@@ -24,6 +24,7 @@ NO_TALK = 0.001
 """Talk about something else has words of its own, so it is no rival to a read with its usual wording."""
 FLAWED_READ, FLAWED_WRITE, IMPOSSIBLE = 0.1, 0.5, 0.001
 """A flawed write asks or shows a card, and another write in its place would be the worse mistake."""
+CANNOT = "cannot"
 _FIRST_PERSON = words_of("i im ive my ich mein meine meinen meiner")
 _TARGETS = (Sort.ITEM, Sort.PEOPLE)
 
@@ -70,11 +71,7 @@ async def ranking(message: Message, guess: Guess, claim: Reading | None, *, is_i
     rivals = [each for each in rivals if family(each[0]) != family(first.intent.name)]
     likely = [each for each in rivals[: CANDIDATES - 1] if each[1] >= least]
     candidates = [first, *[await _candidate(message, guess, *each, is_in_dialog) for each in likely]]
-    if (
-        guess.family == NONE
-        and not claim
-        and any(_is_usual_read(message, guess, each) for each in candidates)
-    ):
+    if not claim and any(_is_usual_read(message, guess, each) for each in candidates):
         candidates[0] = replace(first, support=NO_TALK)
     candidates.sort(key=lambda each: -each.weight)
     total = 1 - probability - sum(dict(likely).values()) + sum(each.weight for each in candidates)
@@ -154,13 +151,16 @@ def _is_supported(message: Message, guess: Guess, candidate: Candidate, reading:
 
 
 def _is_usual_read(message: Message, guess: Guess, candidate: Candidate) -> bool:
-    """Whether an example of this read has the message's words, apart from its values and the commonest."""
-    if guess.is_staff or not candidate.is_command or candidate.intent.saves:
+    """Whether an example of this read has the message's words, apart from its values and the commonest. Only
+    mere talk and an impossible wish give way to that."""
+    is_wish, is_talk = guess.family == CANNOT, guess.family == NONE and not guess.is_staff
+    if not (is_wish or is_talk) or not candidate.is_command or candidate.intent.saves:
         return False
     spans = message.tagged.spans(guess.request, candidate.intent.name)
     free = {word.text for word in split(message.source.free_text(spans)) if word.text.isalpha()}
     rare = free - frequent_words()
-    return bool(rare) and any(rare <= example for example in wording_of(candidate.intent.name))
+    is_specific = bool(rare) or (is_wish and bool(spans) and candidate.fit == 1)
+    return is_specific and any(rare <= example for example in wording_of(candidate.intent.name))
 
 
 def _is_flawed(command: Command, intent: Intent, reading: Reading) -> bool:

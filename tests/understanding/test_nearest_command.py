@@ -18,20 +18,57 @@ async def staff(course: Course) -> Person:
 
 
 @pytest.mark.parametrize(
-    ("user", "intent"),
+    ("user", "message", "intent"),
     [
-        ("okonkwo", "cannot.delete_grades"),
-        ("okonkwo", "cannot.tutor_for_some"),
-        ("okonkwo", "cannot.copying"),
-        ("bilal", "password.forgotten"),
-        ("bilal", "remark"),
+        ("okonkwo", "clear the draft grades of Five logs", "cannot.delete_grades"),
+        ("okonkwo", "no tutor help for the counter assignment please", "cannot.tutor_for_some"),
+        ("okonkwo", "the tutor must not answer questions about clocks on paper", "cannot.tutor_for_some"),
+        ("okonkwo", "check Five logs for copying", "cannot.copying"),
     ],
 )
-async def test_the_reply_says_what_is_possible(course: Course, say: Say, user: str, intent: str) -> None:
+async def test_the_reply_says_what_is_possible(course: Course, user: str, message: str, intent: str) -> None:
     person = await course.sign_in(user)
+    course.begun.clear()
+    assert (await person.say(message)).startswith(intents()[intent].reply)
+    assert (course.begun, course.asked) == ([], [])
+
+
+@pytest.mark.parametrize("intent", ["password.forgotten", "remark"])
+async def test_a_reply_to_a_student_starts_nothing(course: Course, say: Say, intent: str) -> None:
+    person = await course.sign_in("bilal")
     course.begun.clear()
     assert (await say(intent, "that thing about Five logs", by=person)).startswith(intents()[intent].reply)
     assert (course.begun, course.asked) == ([], [])
+
+
+@pytest.mark.parametrize(
+    "message",
+    [
+        "i mentioned in the lecture that clocks on paper is due friday",
+        "they all know the quiz ends on monday",
+        "ill grade the rest tomorrow",
+    ],
+)
+async def test_a_remark_starts_nothing(course: Course, staff: Person, message: str) -> None:
+    course.begun.clear()
+    await staff.say(message)
+    assert course.begun == []
+
+
+@pytest.mark.parametrize(
+    ("user", "message", "command"),
+    [
+        ("bilal", "was gone for 5 days what have i missed", "news"),
+        ("okonkwo", "open lecture 6", "materials"),
+    ],
+)
+async def test_what_is_possible_gets_its_command(
+    course: Course, user: str, message: str, command: str
+) -> None:
+    person = await course.sign_in(user)
+    course.begun.clear()
+    await person.say(message)
+    assert [each.command for each in course.begun[:1]] == [command]
 
 
 @pytest.fixture

@@ -2,7 +2,6 @@
 
 import time
 from collections.abc import Iterator, Mapping
-from copy import deepcopy
 from dataclasses import dataclass
 
 import numpy as np
@@ -19,17 +18,14 @@ GROUP_MIN = 24
 GROUPS_IN_STEP, GROUPS_SORTED = 3, 100
 """A group has messages of about one length, which need little padding. A step has several lengths."""
 ENCODER_RATE, FEATURES_RATE, OUTPUT_RATE = 1.2e-4, 1e-3, 2e-3
-REVISED_LAYERS = 2
-"""Of a trained tagger, only so many of the last layers learn."""
-SCRAMBLED_SHARE = 0.2
 SMOOTHING = 0.03
 TAGS_WEIGHT = 0.35
 """Of one word's tag, beside the intent of its request."""
 DIVISION_WEIGHT = 4
 """Of the beginning of a second request, beside a tag. Only one word shows it."""
-MISSED_URGENCY, UNFAMILIAR_URGENCY, FADING = 6, 14, 0.8
-"""Nine messages in ten soon teach nothing. So an example comes so many more times if it was misread, or is
-new to a trained tagger. That fades each time it comes."""
+MISSED_URGENCY, FADING = 6, 0.8
+"""Nine messages in ten soon teach nothing. So an example comes so many more times if it was misread. That
+fades each time it comes."""
 EXCLUDED = -1e4
 NO_WORD = -1
 
@@ -45,8 +41,6 @@ class Cases:
     """A row for each message: its number of pieces, its example, and the feature of the last command."""
     requests: NDArray[np.int32]
     """For both requests of each message: the intent, and its rows of `allowed_intents` and `allowed_tags`."""
-    unfamiliar: NDArray[np.bool]
-    """For each example."""
     allowed_intents: NDArray[np.bool]
     allowed_tags: NDArray[np.bool]
     shared_rows: Floats
@@ -90,6 +84,11 @@ class Network(torch.nn.Module):
         states = self.bert(inputs_embeds=embedded, attention_mask=is_piece).last_hidden_state
         return torch.nn.functional.linear(states, *self._classifier())
 
+    def freeze(self, known_outputs: torch.Tensor) -> None:
+        """Only the other outputs learn from now on."""
+        self.eval().requires_grad_(False).rows.requires_grad_()
+        self.sums[:, self.sums[known_outputs].any(0)] = 0
+
     def weights(self) -> dict[str, Floats]:
         tensors = dict(zip(("classifier.weight", "classifier.bias"), self._classifier(), strict=True))
         return {
@@ -113,7 +112,7 @@ class Lessons:
         self._allowed_intents = torch.tensor(cases.allowed_intents)
         self._allowed_tags = torch.tensor(cases.allowed_tags)
         self._bits = 1 << torch.arange(word_features)
-        self._urgency = UNFAMILIAR_URGENCY * torch.tensor(cases.unfamiliar).float()
+        self._urgency = torch.zeros(int(self._examples.max()) + 1)
 
     def groups(self, size: int) -> Iterator[torch.Tensor]:
         while True:
@@ -124,7 +123,10 @@ class Lessons:
 
     def loss(self, network: Network, group: torch.Tensor) -> torch.Tensor:
         places = self._places(group)
-        return self._loss_of(self._outputs(network, group, places), group, places)
+        losses = self._losses(self._outputs(network, group, places), group, places)
+        examples, missed = self._examples[group], MISSED_URGENCY * (losses.detach() - 0.5).clamp(0, 1)
+        self._urgency[examples] = torch.maximum(missed, FADING * self._urgency[examples])
+        return losses.mean()
 
     def _places(self, group: torch.Tensor) -> torch.Tensor:
         """The rows of the messages' pieces, and -1 for padding."""
@@ -137,12 +139,6 @@ class Lessons:
         features = features + pad(bits[..., None] & self._bits > 0, (0, features.shape[2] - len(self._bits)))
         outputs: torch.Tensor = network(ids, features.float(), places >= 0)
         return outputs
-
-    def _loss_of(self, outputs: torch.Tensor, group: torch.Tensor, places: torch.Tensor) -> torch.Tensor:
-        losses, examples = self._losses(outputs, group, places), self._examples[group]
-        missed = MISSED_URGENCY * (losses.detach() - 0.5).clamp(0, 1)
-        self._urgency[examples] = torch.maximum(missed, FADING * self._urgency[examples])
-        return losses.mean()
 
     def _losses(self, outputs: torch.Tensor, group: torch.Tensor, places: torch.Tensor) -> torch.Tensor:
         """As in the chat, only the intents of the writer's role compete, and only the tags of the intent."""
@@ -169,36 +165,6 @@ class Lessons:
         return (by_request * members.any(-1)).sum(1) + TAGS_WEIGHT * (by_word * members.sum(1)).sum(1)
 
 
-class Revision(Lessons):
-    """Holds a trained tagger to its earlier outputs, except for new examples. Scrambled messages stand in for
-    people's own wordings, whose readings would otherwise drift most."""
-
-    def __init__(self, cases: Cases, word_features: int, network: Network) -> None:
-        super().__init__(cases, word_features)
-        self._earlier = deepcopy(network).eval().requires_grad_(False)
-        self._is_familiar = ~torch.tensor(cases.unfamiliar)[self._examples]
-        self._known = torch.tensor(cases.known_outputs)
-        network.requires_grad_(False).bert.encoder.layer[-REVISED_LAYERS:].requires_grad_()
-        network.rows.requires_grad_()
-        network.sums[:, network.sums[self._known].any(0)] = 0  # no known output has a row that learns
-
-    def loss(self, network: Network, group: torch.Tensor) -> torch.Tensor:
-        places = self._places(group)
-        outputs = self._outputs(network, group, places)
-        drift = self._drift(outputs, group, places)
-        is_replaced = (torch.rand(places.shape) < SCRAMBLED_SHARE) & (places >= 0)
-        scrambled = torch.where(is_replaced, torch.randint_like(places, len(self._pieces)), places)
-        some = slice(len(group) // GROUPS_IN_STEP)
-        others = self._outputs(network, group[some], scrambled[some])
-        drift += self._drift(others, group[some], scrambled[some]) / GROUPS_IN_STEP
-        return self._loss_of(outputs, group, places) + drift
-
-    def _drift(self, outputs: torch.Tensor, group: torch.Tensor, places: torch.Tensor) -> torch.Tensor:
-        changes = (outputs - self._outputs(self._earlier, group, places))[..., self._known]
-        counts = (places >= 0) & self._is_familiar[group, None]
-        return (changes.square().mean(-1) * counts).sum() / (places >= 0).sum()
-
-
 def fine_tuned(
     weights: Mapping[str, Floats], cases: Cases, word_features: int, lessons_count: int
 ) -> dict[str, Floats]:
@@ -210,8 +176,9 @@ def fine_tuned(
     torch.set_float32_matmul_precision("high")
     with torch.accelerator.current_accelerator(check_available=True) or torch.device("cpu"):
         network = Network(weights, cases.shared_rows).train()
-        is_trained = cases.known_outputs.any()
-        lessons = Revision(cases, word_features, network) if is_trained else Lessons(cases, word_features)
+        if cases.known_outputs.any():
+            network.freeze(torch.tensor(cases.known_outputs))
+        lessons = Lessons(cases, word_features)
         rates = [
             {"params": [*network.bert.parameters(), *network.neighbours.parameters()], "lr": ENCODER_RATE},
             {"params": network.features.parameters(), "lr": FEATURES_RATE},

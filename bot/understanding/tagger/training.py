@@ -7,7 +7,6 @@ from collections.abc import Sequence
 from dataclasses import asdict
 from itertools import pairwise
 from pathlib import Path
-from zlib import crc32
 
 import numpy as np
 from huggingface_hub import hf_hub_download
@@ -90,25 +89,28 @@ def _shared_rows(labels: Labels) -> Floats:
     return np.array([[(row in names) / len(names) ** 0.5 for row in rows] for names in outputs], np.float32)
 
 
-def first_weights(pieces: list[int], labels: Labels, earlier: Path | None) -> dict[str, Floats]:
-    """Those of the encoder, or of a trained tagger, which may have had other commands, intents and tags."""
+def first_weights(pieces: list[int], labels: Labels) -> dict[str, Floats]:
     encoder = load_file(hf_hub_download(ENCODER, "model.safetensors"))
     # RoBERTa counts positions from 2.
     for kind, rows in (("word", pieces), ("position", list(range(2, TOKENS_MAX + 2)))):
         name = f"embeddings.{kind}_embeddings.weight"
         encoder[name] = encoder[name][rows]
-    weights = {name: each.float().numpy() for name, each in encoder.items()}
+    return {name: each.float().numpy() for name, each in encoder.items()} | _own_layers(labels)
+
+
+def _own_layers(labels: Labels) -> dict[str, Floats]:
     shapes = {
         "features": (WIDTH, WORD_FEATURES + len(labels.commands)),
         "neighbours": (WIDTH, len(NEIGHBOURS) * WIDTH),
         "classifier": (len(_outputs(labels)), WIDTH),
     }
-    for name, shape in shapes.items():
-        weights[f"{name}.weight"] = np.zeros(shape, np.float32)
-        weights[f"{name}.bias"] = np.zeros(shape[0], np.float32)
-    if earlier is None:
-        return weights
-    trained, old = read_encoder(earlier)[1], read_labels(earlier)
+    weights = {f"{name}.weight": np.zeros(shape, np.float32) for name, shape in shapes.items()}
+    return weights | {f"{name}.bias": np.zeros(shape[0], np.float32) for name, shape in shapes.items()}
+
+
+def extended_weights(earlier: Path, labels: Labels) -> dict[str, Floats]:
+    """Those of a trained tagger, which may have had other commands, intents and tags."""
+    weights, trained, old = _own_layers(labels), dict(read_encoder(earlier)[1]), read_labels(earlier)
     features, old_features = weights["features.weight"], trained.pop("features.weight")
     features[:, :WORD_FEATURES] = old_features[:, :WORD_FEATURES]
     for name in labels.commands.keys() & old.commands.keys():
@@ -121,7 +123,6 @@ def first_weights(pieces: list[int], labels: Labels, earlier: Path | None) -> di
         usual = np.mean([*old_rows.values()], axis=0)
         for at, output in enumerate(_outputs(labels)):
             weights[name][at] = old_rows.get(frozenset(output), usual)
-    del trained["embeddings.word_embeddings.weight"]
     return weights | trained
 
 
@@ -141,16 +142,6 @@ def _piece_rows(message: Message, inputs: Inputs, tag_numbers: dict[str, int]) -
         (*this[:2], this != before) for before, this in pairwise(by_word) if this
     ]
     return rows
-
-
-def _example_digests() -> dict[str, int]:
-    return {example: crc32(example.encode()) for intent in intents().values() for example in intent.examples}
-
-
-def _new_examples(earlier: Path) -> set[str]:
-    with np.load(earlier) as stored:
-        learned = set(stored.get("examples", ()))
-    return {example for example, digest in _example_digests().items() if digest not in learned}
 
 
 def cases_of(
@@ -188,26 +179,26 @@ def cases_of(
             phrases.append(PhraseCase(*features, parts[number][0], allowed_intents[allowed]))
             start += count
     arrays = (np.concatenate(pieces), np.array(rows, np.int32), np.array(requests, np.int32))
-    new = _new_examples(earlier) if earlier else set()
-    unfamiliar = np.array([example in new for example in examples])
     old_outputs = _outputs(read_labels(earlier)) if earlier else []
     known = np.array([output in old_outputs for output in _outputs(labels)])
-    return Cases(*arrays, unfamiliar, allowed_intents, allowed_tags, _shared_rows(labels), known), phrases
+    return Cases(*arrays, allowed_intents, allowed_tags, _shared_rows(labels), known), phrases
 
 
 def save(path: Path, tokenizer: Tokenizer, labels: Labels, weights: dict[str, Floats]) -> None:
     described = stored_text(json.dumps(asdict(labels)))
-    examples = np.array([*_example_digests().values()], np.uint32)
-    np.savez(
-        path, allow_pickle=False, labels=described, examples=examples, **stored_encoder(tokenizer, weights)
-    )
+    np.savez(path, allow_pickle=False, labels=described, **stored_encoder(tokenizer, weights))
     print(f"{path}: {len(labels.intents)} intents, {len(labels.tags)} tags, {path.stat().st_size // 1024} KB")
 
 
 def train(messages: Sequence[Message], lessons: int, path: Path, earlier: Path | None) -> None:
     """The encoder learns from `lessons` messages, which are drawn from these."""
-    labels, (tokenizer, pieces) = labels_of(messages), small_tokenizer(messages)
+    labels = labels_of(messages)
+    if earlier:
+        tokenizer, weights = read_encoder(earlier)[0], extended_weights(earlier, labels)
+    else:
+        tokenizer, pieces = small_tokenizer(messages)
+        weights = first_weights(pieces, labels)
     cases, phrases = cases_of(messages, tokenizer, labels, earlier)
-    weights = fine_tuned(first_weights(pieces, labels, earlier), cases, WORD_FEATURES, lessons)
-    train_phrases(phrases, labels.intents, phrases_file(path))
+    weights = fine_tuned(weights, cases, WORD_FEATURES, lessons)
+    train_phrases(phrases, labels.intents, phrases_file(path), phrases_file(earlier) if earlier else None)
     save(path, tokenizer, labels, weights)
