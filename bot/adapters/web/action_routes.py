@@ -145,7 +145,8 @@ class ActionRoutes:
         """Takes its turn among the messages of the chat."""
         adapter, browser, age = self._adapter, browser_of(request), self._adapter.arrivals.age_seconds()
         key, sent_at = (browser.chat, body["id"]), adapter.clock() - age
-        adapter.store.database.require_room()
+        if key not in self._running:
+            adapter.store.database.require_room()
         adapter.browsers.note_use(browser)
         while key not in self._running and (earlier := adapter.running(browser.chat)):
             await asyncio.wait([earlier])

@@ -249,7 +249,8 @@ class ChatRoutes:
         sent_at = self._sent_at(chat, body)
         if "pressed" in body and (press := await self._press_for(request, body)):
             sent_at, body = press.at, {**body, "waitedMs": int(1000 * (press.at - press.claimed_at))}
-        self._store.database.require_room()  # or the reply would wait for room, and the page for the reply
+        if request_id not in self._store.load(chat).handled:
+            self._store.database.require_room()  # or the reply would wait for room, and the page for it
         self._adapter.browsers.note_use(browser)
         try:
             async with asyncio.timeout(ANSWER_SECONDS):

@@ -94,6 +94,8 @@ class Overviews:
                 nullcontext(chat) if keeps_parts else self._place_reads.visit(chat, "overview") as reading
             ):
                 screen = await entry.overview.screen(reading, chat.state.looked_at)
+            if not keeps_parts and entry.version != version:
+                entry.overview = self._source.begin(chat)  # its parts were read ahead, before that change
             # An update for another reason does not put the expiry off.
             changes_at = entry.changes_at = min(
                 filter(None, (entry.changes_at, screen.changes_at)), default=None

@@ -2,10 +2,12 @@
 
 import pytest
 
+from bot.client import LmsClient, NewAnnouncement
 from bot.commands.places.views import PlaceRequest
 from protos import lms_pb2
 from tests.bot.web.documents import Course
 from tests.bot.web.panels import place, record_calls
+from tests.waiting import eventually
 from tests.world import sign_in
 
 pytestmark = pytest.mark.slow
@@ -72,3 +74,23 @@ async def test_a_node_leaves_out_what_is_refused_or_too_much(room, monkeypatch, 
     wanted = (lms_pb2.KIND_ASSIGNMENT, "A1"), (lms_pb2.KIND_SUBMISSION, "S1"), (lms_pb2.KIND_ASSIGNMENT, "A2")
     ahead = await linus.read_at_once([lms_pb2.GetRequest(kind=kind, id=id_) for kind, id_ in wanted])
     assert [each.items[0].id for each in ahead.responses.values()] == ["A1", "A2"][:count]
+
+
+async def test_an_overview_keeps_nothing_that_was_read_ahead_of_a_change(room, monkeypatch) -> None:
+    await two_assignments(room)
+    ada = await room.open("ada")
+    grace = room.classroom.client.as_user(await sign_in(room.classroom.client, "grace"))
+    await ada.request("GET", "api/overview?fresh=1")
+    ((chat, _session),) = room.served.adapter.store.sessions()
+    overviews, read_at_once = room.served.adapter.overviews, LmsClient.read_at_once
+
+    async def read_before_an_announcement(client, requests):
+        ahead, version = await read_at_once(client, requests), overviews.version(chat)
+        await grace.post("the-announcement", NewAnnouncement(text="The room has changed."))
+        await eventually(lambda: overviews.version(chat) != version)
+        return ahead
+
+    with monkeypatch.context() as patch:
+        patch.setattr(LmsClient, "read_at_once", read_before_an_announcement)
+        await ada.request("GET", "api/overview?fresh=1")
+    assert "The room has changed." in str(await ada.request("GET", "api/overview"))
