@@ -341,6 +341,8 @@ def _are_requests(parts: Sequence[Guess], whole: Guess) -> bool:
 
 
 def _is_clear(message: Message, guess: Guess, dialog: Dialog | None) -> bool:
+    if guess.intent.reply and intents()[guess.family].templates:
+        return guess.is_sure  # it stands for a command, so the floor protects questions from it too
     # The core cancels only if that is sure, but it sends no likely "never mind" as a text without a card.
     if guess.intent.reply or (dialog and dialog.asking and guess.family == CANCEL):
         return guess.probability >= REMARK_MIN

@@ -60,6 +60,7 @@ async def test_a_remark_starts_nothing(course: Course, staff: Person, message: s
     [
         ("bilal", "was gone for 5 days what have i missed", "news"),
         ("okonkwo", "open lecture 6", "materials"),
+        ("bilal", "how are passwords hashed", "ask"),
     ],
 )
 async def test_what_is_possible_gets_its_command(
