@@ -263,7 +263,6 @@ class AppendEntriesRequest(_message.Message):
     ACKNOWLEDGEMENTS_FIELD_NUMBER: _builtins.int
     PREV_CHECKSUM_FIELD_NUMBER: _builtins.int
     COMPACTED_TERMS_FIELD_NUMBER: _builtins.int
-    RESTING_FIELD_NUMBER: _builtins.int
     to: _builtins.str
     term: _builtins.int
     prev_index: _builtins.int
@@ -275,8 +274,6 @@ class AppendEntriesRequest(_message.Message):
     """If this equals the receiver's unsynced_run, the receiver is synced from now on."""
     prev_checksum: _builtins.int
     """In probes: 1 + the CRC-32 of the data of the entry at prev_index, started with its kind. 0 if it is compacted."""
-    resting: _builtins.bool
-    """In heartbeats: the leader has no work, and asks the receiver to lengthen its election timeout."""
     @_builtins.property
     def entries(self) -> _containers.RepeatedCompositeFieldContainer[Global___Entry]: ...
     @_builtins.property
@@ -301,11 +298,10 @@ class AppendEntriesRequest(_message.Message):
         acknowledgements: _abc.Iterable[Global___Acknowledgement] | None = ...,
         prev_checksum: _builtins.int = ...,
         compacted_terms: _abc.Iterable[Global___TermSpan] | None = ...,
-        resting: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["acknowledgements", b"acknowledgements", "commit_index", b"commit_index", "compacted_terms", b"compacted_terms", "entries", b"entries", "from", b"from", "prev_checksum", b"prev_checksum", "prev_index", b"prev_index", "prev_term", b"prev_term", "read_round", b"read_round", "resting", b"resting", "sync_run", b"sync_run", "term", b"term", "to", b"to"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["acknowledgements", b"acknowledgements", "commit_index", b"commit_index", "compacted_terms", b"compacted_terms", "entries", b"entries", "from", b"from", "prev_checksum", b"prev_checksum", "prev_index", b"prev_index", "prev_term", b"prev_term", "read_round", b"read_round", "sync_run", b"sync_run", "term", b"term", "to", b"to"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -325,7 +321,6 @@ class AppendEntriesResponse(_message.Message):
     READ_ROUND_FIELD_NUMBER: _builtins.int
     PREV_INDEX_FIELD_NUMBER: _builtins.int
     UNSYNCED_RUN_FIELD_NUMBER: _builtins.int
-    RESTING_FIELD_NUMBER: _builtins.int
     to: _builtins.str
     term: _builtins.int
     entry_appended: _builtins.bool
@@ -343,8 +338,6 @@ class AppendEntriesResponse(_message.Message):
     """If not 0, the sender has a new or older disk and does not count yet.
     A random number that identifies the run of its process.
     """
-    resting: _builtins.bool
-    """The sender has lengthened its election timeout, so the leader may send fewer heartbeats."""
     def __init__(
         self,
         *,
@@ -357,11 +350,10 @@ class AppendEntriesResponse(_message.Message):
         read_round: _builtins.int = ...,
         prev_index: _builtins.int = ...,
         unsynced_run: _builtins.int = ...,
-        resting: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["conflict_index", b"conflict_index", "conflict_term", b"conflict_term", "entry_appended", b"entry_appended", "from", b"from", "match_index", b"match_index", "prev_index", b"prev_index", "read_round", b"read_round", "resting", b"resting", "term", b"term", "to", b"to", "unsynced_run", b"unsynced_run"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["conflict_index", b"conflict_index", "conflict_term", b"conflict_term", "entry_appended", b"entry_appended", "from", b"from", "match_index", b"match_index", "prev_index", b"prev_index", "read_round", b"read_round", "term", b"term", "to", b"to", "unsynced_run", b"unsynced_run"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

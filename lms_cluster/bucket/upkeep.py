@@ -71,11 +71,11 @@ class BucketUpkeep:
                     for key in list(self._bucket.lost):
                         if None in (await self.reader.contents.copies([key])).values():
                             break
-            await (asyncio.sleep if use.prefix else self.proposer.raft_node.sleep)(POLL_SECONDS)
+            await asyncio.sleep(POLL_SECONDS)
 
     async def mark(self) -> None:
         while True:
-            await self.proposer.raft_node.sleep(POLL_SECONDS)
+            await asyncio.sleep(POLL_SECONDS)
             while self.proposer.leads and self.reader.read_now(current_use).prefix:
                 with suppress(LmsError):
                     await self._marks.renew()
@@ -83,7 +83,7 @@ class BucketUpkeep:
 
     async def lead(self) -> None:
         while True:
-            await self.proposer.raft_node.sleep(POLL_SECONDS)
+            await asyncio.sleep(POLL_SECONDS)
             try:
                 await self._work(to_bucket=self.reader.read_now(current_use).is_target)
             except LmsError as error:

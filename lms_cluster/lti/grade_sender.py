@@ -1,6 +1,7 @@
 """Stores the scores that have changed, sends them, and records what the platform has accepted. Only the
 leader does. classroom/lti/scores.py explains why no score replaces a newer one."""
 
+import asyncio
 import time
 from collections.abc import Callable
 from dataclasses import dataclass, field
@@ -67,7 +68,7 @@ class GradeSender:
     async def run(self) -> None:
         compared_index = 0
         while True:
-            await self.proposer.raft_node.sleep(max(pauses.POLL_SECONDS, REST_FACTOR * self._read_seconds))
+            await asyncio.sleep(max(pauses.POLL_SECONDS, REST_FACTOR * self._read_seconds))
             self._read_seconds = 0.0
             if not self.proposer.leads:
                 continue

@@ -1,5 +1,6 @@
 """Reads the members of the platform's course, and proposes what has changed. Only the leader does."""
 
+import asyncio
 from dataclasses import dataclass, field
 from functools import partial
 
@@ -27,7 +28,7 @@ class RosterFollower:
 
     async def run(self) -> None:
         while True:
-            await self.proposer.raft_node.sleep(pauses.POLL_SECONDS)
+            await asyncio.sleep(pauses.POLL_SECONDS)
             course = self.reader.read_now(connected_course) if self.proposer.leads else None
             if course and self._pauses.is_due(work := (course.number, course.members_url)):
                 try:

@@ -122,7 +122,7 @@ class Mailer:
                     continue
             except LmsError as error:
                 _log.info("mail waits", reason=error.reason)
-            await self._proposer.raft_node.sleep(POLL_SECONDS)
+            await asyncio.sleep(POLL_SECONDS)
 
     async def _turn_off(self) -> None:
         is_on = self._reader.read_now(mailed_since)

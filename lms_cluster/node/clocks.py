@@ -7,6 +7,7 @@ Without this check, one wrong clock would make everybody's work late.
 import asyncio
 import time
 from collections.abc import Awaitable, Callable, Mapping
+from contextlib import suppress
 from dataclasses import dataclass
 from statistics import median_low
 
@@ -15,7 +16,6 @@ import grpc
 from lms_cluster.api.limits import Deadline
 from lms_cluster.errors import lms_error, translatable
 from lms_cluster.node.health import Alarm, Alarms, LeadershipYield
-from lms_cluster.node.pauses import until_set
 from protos.lms_pb2 import GetClusterStatusRequest, GetClusterStatusResponse, Text
 from protos.lms_pb2_grpc import AdminServiceStub
 from protos.problems import certificate_refusal
@@ -131,8 +131,9 @@ class ClockMonitor:
             if self._is_wrong:
                 await self._leadership.attempt()
             await asyncio.sleep(RETRY_SECONDS)
-            sleep = asyncio.sleep if self._is_wrong else self.raft_node.sleep
-            await until_set(self._requested, sleep, COMPARE_SECONDS)
+            with suppress(TimeoutError):
+                async with asyncio.timeout(COMPARE_SECONDS):
+                    await self._requested.wait()
 
     async def compare(self) -> None:
         """Keeps the earlier result if no majority answers, or if the clock jumps meanwhile."""

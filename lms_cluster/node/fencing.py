@@ -14,7 +14,6 @@ from dataclasses import dataclass
 
 from lms_cluster.config import NodeConfig
 from lms_cluster.node.data_dir import RECOVERED_FILE, DataDirError
-from lms_cluster.node.pauses import Sleep, until_set
 from lms_cluster.operator_client import OperatorClient
 from protos import lms_pb2 as lms
 from protos.rules.replaced_clusters import PROOF_HEADER
@@ -42,7 +41,6 @@ class Fence:
 
     def __post_init__(self) -> None:
         self._file = self.own.data / REPLACED_FILE
-        self._marked = asyncio.Event()
         self._is_replaced = exists(self._file) and self.cluster_id().is_among(
             self._file.read_text("ascii").split()
         )
@@ -113,12 +111,11 @@ class Fence:
             await self._tell_peers()
             await asyncio.sleep(LOOK_SECONDS)
 
-    async def watch(self, sleep: Sleep) -> None:
+    async def watch(self) -> None:
         """Runs until it raises DataDirError."""
         tell_at = 0.0
         while True:
-            pause = asyncio.sleep if self.cluster_id().replaced else sleep
-            await until_set(self._marked, pause, LOOK_SECONDS)
+            await asyncio.sleep(LOOK_SECONDS)
             if self._is_replaced or self.transport.peers_of_another_cluster:
                 await self.require_current()
             if self.cluster_id().replaced and time.monotonic() >= tell_at:
@@ -154,7 +151,6 @@ class Fence:
 
     def _mark_replaced(self) -> None:
         self._is_replaced = True
-        self._marked.set()
         with suppress(OSError):  # a full disk must not keep the node from stopping
             unfinished = self._file.with_suffix(".new")
             unfinished.write_text(" ".join(self._own_numbers()), "ascii")

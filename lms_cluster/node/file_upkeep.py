@@ -18,7 +18,7 @@ from storage.chunk_folder import SHARDS
 from storage.state import blobs
 from storage.state.classroom import Classroom
 
-POLL_SECONDS = 5.0
+POLL_SECONDS = 1.0
 NO_ROOM_SECONDS = 10.0
 BARRIER_SECONDS = 5.0
 TIDY_SECONDS = 300.0

@@ -104,7 +104,7 @@ class HealthReporter:
     async def run(self) -> None:
         while True:
             await self.look()
-            await self._raft_node.sleep(HEALTH_SECONDS)
+            await asyncio.sleep(HEALTH_SECONDS)
 
     async def look(self) -> None:
         status = self._raft_node.status()
@@ -192,7 +192,7 @@ class DiskMonitor:
             self.free = await asyncio.to_thread(self._measure, self._folder)
             await self._check()
             await asyncio.to_thread(self.growth.record, self.free - RESERVE_BYTES, time.time())
-            await self._raft_node.sleep(DISK_SECONDS)
+            await asyncio.sleep(DISK_SECONDS)
 
     async def _check(self) -> None:
         if self.free >= RESUME_BYTES:

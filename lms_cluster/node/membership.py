@@ -148,7 +148,7 @@ class RemovalDetector:
         """Never returns for a node that was not a member."""
         confirmations = 0
         while confirmations < CONFIRMATIONS:
-            await self.raft_node.sleep(LOOK_SECONDS)
+            await asyncio.sleep(LOOK_SECONDS)
             confirmations = confirmations + 1 if self._should_ask() and await self._is_removed() else 0
         return RemovedFromCluster(f"{self.node_id} was removed from the cluster")
 
@@ -195,7 +195,7 @@ class ForeignDataDetector:
         leader_seen_at = time.monotonic()
         refused_calls = 0
         while True:
-            await self.raft_node.sleep(LOOK_SECONDS)
+            await asyncio.sleep(LOOK_SECONDS)
             if self.raft_node.status().leader_id is None:
                 is_silent = time.monotonic() - leader_seen_at > SILENCE_SECONDS
                 is_suspicious = is_silent and bool(self.transport.peers_of_another_cluster)

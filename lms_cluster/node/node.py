@@ -106,8 +106,6 @@ HAND_OVER_SECONDS = 2.0
 RESTART_SECONDS = 1.0
 STARTUP_TICKS = 40
 """Two seconds, in which every peer that is up reconnects, and the node asks all of them for a pre-vote."""
-REST_FACTOR = 10
-"""A heartbeat every second, and an election timeout of 5 to 10 seconds."""
 STREAMS_MAX = 2_000
 """Calls at once over one connection."""
 
@@ -156,11 +154,7 @@ class Node:
         )
         self._raft_node = RaftNode(
             Config(
-                node_id,
-                defer_commit_index=True,
-                requests_confirm_reads=True,
-                startup_ticks=STARTUP_TICKS,
-                rest_factor=REST_FACTOR,
+                node_id, defer_commit_index=True, requests_confirm_reads=True, startup_ticks=STARTUP_TICKS
             ),
             self._store,
             self._classroom,
@@ -242,7 +236,7 @@ class Node:
             "check of files": self._ends_with(self._services.upkeep.check),
             "membership": self._watch_membership,
             "cluster id": self._watch_cluster_id,
-            "fence": self._ends_with(partial(self._fence.watch, self._raft_node.sleep)),
+            "fence": self._ends_with(self._fence.watch),
         }
         if self._certificate:
             self._background["certificate"] = self._certificate.watch

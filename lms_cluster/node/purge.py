@@ -76,7 +76,7 @@ class Purger:
         while True:
             erasure = self._last_erasure()
             if erasure == purged:
-                await self.raft_node.sleep(POLL_SECONDS)
+                await asyncio.sleep(POLL_SECONDS)
             elif await self._purge(erasure):
                 purged = erasure
                 (self.folder / PURGED_FILE).write_bytes(b"%d" % erasure)

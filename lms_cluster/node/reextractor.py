@@ -45,7 +45,7 @@ class Reextractor:
 
     async def run(self) -> None:
         while True:
-            await self.proposer.raft_node.sleep(POLL_SECONDS)
+            await asyncio.sleep(POLL_SECONDS)
             while (material := await self._next()) is not None:
                 sections = await stored_sections(
                     self.reader, material.text_file_name, material.text_file_id, MATERIAL.id(material.number)

@@ -27,7 +27,7 @@ class SheetIndexer:
 
     async def run(self) -> None:
         while True:
-            await self.proposer.raft_node.sleep(POLL_SECONDS)
+            await asyncio.sleep(POLL_SECONDS)
             if self.proposer.leads and not await self._index_all():
                 await asyncio.sleep(RETRY_SECONDS)
 

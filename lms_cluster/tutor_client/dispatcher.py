@@ -6,6 +6,7 @@ hand-over. Two leaders may both ask the tutor; apply records the first answer an
 
 import asyncio
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
 from itertools import islice
@@ -21,7 +22,6 @@ from lms_cluster.classroom.questions.tutoring import (
     count_pending_tutor_queries,
     pending_tutor_queries,
 )
-from lms_cluster.node.pauses import until_set
 from lms_cluster.node.replication import Proposer, Reader
 from lms_cluster.tutor_client.asking import ask_tutor
 from lms_cluster.tutor_client.client import QuestionRejected, TutorClient, TutorFailed, TutorUnavailable
@@ -79,7 +79,10 @@ class TutorDispatcher:
 
     async def until_answered(self, seconds: float) -> None:
         """Returns when the last waiting question has been answered, or after `seconds`."""
-        await until_set(self._all_answered, self.proposer.raft_node.sleep, seconds)
+        with suppress(TimeoutError):
+            async with asyncio.timeout(seconds):
+                await self._all_answered.wait()
+        self._all_answered.clear()
 
     async def run(self) -> None:
         try:
@@ -94,8 +97,10 @@ class TutorDispatcher:
 
     async def _pause(self) -> None:
         await asyncio.sleep(PAUSE_SECONDS)  # handles many entries at once under load
-        sleep = asyncio.sleep if self._asking else self.proposer.raft_node.sleep
-        await until_set(self._wake, sleep, LOOK_SECONDS)
+        with suppress(TimeoutError):
+            async with asyncio.timeout(LOOK_SECONDS):
+                await self._wake.wait()
+            self._wake.clear()
 
     async def _begin_pending(self) -> None:
         has_any = self.reader.read_now(count_pending_tutor_queries)  # most entries are no questions
@@ -218,12 +223,12 @@ class DelayReporter:
 
     async def run(self) -> None:
         while True:
-            pending = await self.reader.read(pending_tutor_queries) if self.proposer.leads else []
-            for query in pending:
-                limit = SILENT_SECONDS if self.tutor.reachable else UNREACHABLE_SECONDS
-                if not query.delay_reported and self.clock() - query.asked_ms / 1000 > limit:
-                    await self._report(query.query_id)
-            await (asyncio.sleep if pending else self.proposer.raft_node.sleep)(POLL_SECONDS)
+            if self.proposer.leads:
+                for query in await self.reader.read(pending_tutor_queries):
+                    limit = SILENT_SECONDS if self.tutor.reachable else UNREACHABLE_SECONDS
+                    if not query.delay_reported and self.clock() - query.asked_ms / 1000 > limit:
+                        await self._report(query.query_id)
+            await asyncio.sleep(POLL_SECONDS)
 
     async def _report(self, query_id: str) -> None:
         command = Command(report_tutor_delay=ReportTutorDelay(query_id=query_id))

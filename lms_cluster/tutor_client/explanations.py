@@ -38,7 +38,7 @@ class ExplanationWriter:
         running: dict[int, asyncio.Task[None]] = {}
         try:
             while True:
-                await self.proposer.raft_node.sleep(LOOK_SECONDS if self.server else IDLE_SECONDS)
+                await asyncio.sleep(LOOK_SECONDS if self.server else IDLE_SECONDS)
                 running = {number: task for number, task in running.items() if not task.done()}
                 if not self.proposer.leads:
                     continue

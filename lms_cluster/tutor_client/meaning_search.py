@@ -234,7 +234,7 @@ class IndexKeeper:
         indexed: object = None
         questions: set[str] = set()
         while True:
-            await self._raft_node.sleep(POLL_SECONDS)
+            await asyncio.sleep(POLL_SECONDS)
             if self._raft_node.status().role is not Role.LEADER or not self._server.has_index:
                 continue
             index_id = self._server.status.index_id

@@ -4,7 +4,7 @@
 grants one, it is the term of the planned campaign.
 
 Fields that are not compared only serve to detect a disk that was rolled back (see `witness` and
-`divergence`). A sender may leave them out. Only the runtime sets and reads `resting` (see `runtime.rest`).
+`divergence`). A sender may leave them out.
 """
 
 from dataclasses import dataclass, field
@@ -59,7 +59,6 @@ class AppendEntries:
     acknowledgements: tuple[Acknowledgement, ...] = field(default=(), compare=False)
     prev_checksum: int = field(default=0, compare=False)
     compacted_terms: tuple[TermSpan, ...] = field(default=(), compare=False)
-    resting: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -80,7 +79,6 @@ class AppendEntriesReply:
     conflict_index: Index = 0
     read_round: int = 0
     unsynced_run: int = 0
-    resting: bool = False
 
 
 @dataclass(frozen=True, slots=True)

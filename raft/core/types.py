@@ -231,5 +231,3 @@ class Config:
     startup_ticks: int = 0
     """How long after its start a node waits to hear from a leader or from all other voters, before it takes
     part in an election without them. They may know that its disk is an older copy."""
-    rest_factor: int = 1
-    """How many times as long a tick lasts while the cluster has no work (see `runtime.rest`)."""

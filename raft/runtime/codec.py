@@ -111,7 +111,6 @@ def encode(message: NonSnapshotMessage) -> WireMessage:  # noqa: PLR0911 - one c
                 ],
                 read_round=message.read_round,
                 sync_run=message.sync_run,
-                resting=message.resting,
                 acknowledgements=_encode_acknowledgements(message.acknowledgements),
                 prev_checksum=message.prev_checksum,
                 compacted_terms=[
@@ -129,7 +128,6 @@ def encode(message: NonSnapshotMessage) -> WireMessage:  # noqa: PLR0911 - one c
                 read_round=message.read_round,
                 prev_index=message.prev_index,
                 unsynced_run=message.unsynced_run,
-                resting=message.resting,
             )
         case ProposeRequest():
             proposals = [wire.Proposal(id=each.id, data=each.data) for each in message.proposals]
@@ -184,7 +182,6 @@ def decode(received: WireMessage) -> NonSnapshotMessage:  # noqa: PLR0911 - one 
                 _acknowledgements(received.acknowledgements),
                 _number(received.prev_checksum),
                 tuple([_term_span(span) for span in received.compacted_terms]),
-                received.resting,
             )
         case wire.AppendEntriesResponse():
             return AppendEntriesReply(
@@ -196,7 +193,6 @@ def decode(received: WireMessage) -> NonSnapshotMessage:  # noqa: PLR0911 - one 
                 _number(received.conflict_index),
                 _number(received.read_round),
                 _number(received.unsynced_run),
-                received.resting,
             )
         case wire.ProposeRequest():
             proposals = [Proposal(_number(proposal.id), proposal.data) for proposal in received.proposals]

@@ -42,7 +42,6 @@ from raft.runtime.gathering import Gathering
 from raft.runtime.metrics import Metrics
 from raft.runtime.observer import Observer
 from raft.runtime.pending_requests import Applied, PendingRequests
-from raft.runtime.rest import Rest, Ticker
 from raft.runtime.snapshot_receiver import PendingInstall, SnapshotReceiver
 from raft.runtime.snapshot_sender import SnapshotSender
 from raft.runtime.transport import SnapshotLimits, Transport
@@ -137,8 +136,6 @@ class NodeTask:
             pinned_index=self.sender.pinned_index,
             compact=self._compact,
         )
-        self.ticker = Ticker(tick_seconds)
-        self.rest = Rest(self.ticker, config.rest_factor, self._has_work)
         self.dropped = 0
         """Messages dropped because the inbox was full."""
         self.observers: list[Observer] = []
@@ -146,12 +143,14 @@ class NodeTask:
         self._store = store
         self._transport = transport
         self._metrics = metrics
+        self._tick_seconds = tick_seconds
         self._on_applied = on_applied
         self._on_status = on_status
         self._log_writer = DaemonThread("raft-log")
         self._inbox: deque[Message] = deque()
         self._disconnected: set[NodeId] = set()
         self._wake = asyncio.Event()
+        self._next_tick = self._loop.time() + tick_seconds
         self._peers: dict[NodeId, str] | None = None
         self._is_stopping = False
         self._proposing = Gathering(self.wake)
@@ -191,6 +190,7 @@ class NodeTask:
 
     async def run(self) -> None:
         """Runs until stopped. Raises an error if a disk fails or a contract is broken."""
+        self._next_tick = self._loop.time() + self._tick_seconds
         self._refresh()
         try:
             while not self._is_stopping:
@@ -211,7 +211,6 @@ class NodeTask:
     def stop(self) -> None:
         """Let `run` return after the current write. Nothing more is accepted."""
         self._is_stopping = True
-        self.ticker.stop()
         self._inbox.clear()
         self._wake.set()
 
@@ -242,15 +241,13 @@ class NodeTask:
                 node.step(message)
             except PeerMistake as mistake:
                 log.warning("invalid message dropped", node=self._node_id, error=str(mistake))
-            self.rest.received(message)
         while self._disconnected:
             node.peer_disconnected(self._disconnected.pop())
-            self.rest.end()
         if ticks := self._ticks_due():
             for _ in range(ticks):
                 node.tick()
             self.applier.flush()
-            self.rest.tick(self._refresh())
+            self._refresh()
         if self._proposing.is_over and (
             proposals := self.requests.proposals.take_batch(node.commit_index, self._loop.time())
         ):
@@ -261,21 +258,15 @@ class NodeTask:
             node.read_index(read_id)
 
     def _ticks_due(self) -> int:
-        due = self.ticker.take()
+        late = self._loop.time() - self._next_tick
+        if late < 0:
+            return 0
+        due = 1 + int(late / self._tick_seconds)
+        self._next_tick += due * self._tick_seconds
         if due > TICKS_CAUGHT_UP_MAX:
             self._metrics.loop_stalls.inc()
             log.warning("event loop stalled", node=self._node_id, ticks=due)
         return min(due, TICKS_CAUGHT_UP_MAX)
-
-    def _has_work(self) -> bool:
-        """Whether anything waits for ticks, or somebody watches them."""
-        last_index, _, applied_index = self.node.positions()
-        return bool(
-            applied_index < last_index
-            or not (self.requests.proposals.is_empty and self.requests.reads.is_empty)
-            or (self._evidence_store is not None and self.node.evidence is not self._saved_evidence)
-            or self.observers
-        )
 
     # Output
 
@@ -292,7 +283,6 @@ class NodeTask:
         if ready.snapshot is not None:
             await self._install(ready, pending_install)
         if ready.entries or ready.hard_state is not None:
-            self.rest.end()
             await self._commit(self._store.append, ready.hard_state, ready.entries)
         self.node.persisted(ready)
         if ready.snapshot is not None:
@@ -345,7 +335,6 @@ class NodeTask:
             await self._log_writer.run(write, *arguments)
 
     def _send(self, message: Message) -> None:
-        message = self.rest.to_send(message)
         for observer in self.observers:
             observer.message(message)
         match message:
@@ -379,7 +368,7 @@ class NodeTask:
 
     # Reactions to changes of the node's status
 
-    def _refresh(self) -> Status:
+    def _refresh(self) -> None:
         """Runs once per tick, and when the term or the leader may have changed."""
         self._refreshed_role = self.node.role_state
         status = self.node.status()
@@ -402,7 +391,6 @@ class NodeTask:
             self.disk.reset()
             self._metrics.slow_disk_transfers.inc()
             log.warning("leadership handed over because the disk is slow", node=self._node_id)
-        return status
 
     def _compare_disks(self, index: Index) -> None:
         """Called after a slow append up to `index`."""

@@ -113,7 +113,7 @@ class RaftNode:
     async def start(self) -> None:
         task = self._task
         self._transport.start(task.receive, task.receiver.serve)
-        task.ticker.start(self._on_tick)
+        self._on_tick()
         self._tasks = [
             asyncio.create_task(self._run_guarded(work), name=f"{name} {self.node_id}")
             for name, work in (
@@ -187,11 +187,6 @@ class RaftNode:
         with suppress(TimeoutError):
             async with asyncio.timeout(seconds):
                 await self._has_leader.wait()
-
-    async def sleep(self, seconds: float) -> None:
-        """The pause of a loop that looks for work. While the node rests, it lasts up to `Config.rest_factor`
-        times as long. Every write and every change of the leader ends the rest."""
-        await self._task.rest.sleep(seconds)
 
     def peer_disconnected(self, peer: NodeId) -> None:
         """The connection from `peer` was closed. If it is the leader, the election starts sooner."""
@@ -280,7 +275,6 @@ class RaftNode:
     async def _wait_for_replies(self) -> None:
         """Wait until each peer has replied again, or is no longer available. So a membership change does not
         rely on a node that had failed before the request."""
-        self._task.rest.end()
         before = {peer.node_id: peer.replies for peer in self.status().peers}
 
         def is_undecided(peer: PeerProgress) -> bool:
@@ -322,6 +316,9 @@ class RaftNode:
 
     def _on_tick(self) -> None:
         """Runs once per tick, even while the node's task is waiting."""
+        if self._is_stopping:
+            return
+        self._loop.call_later(self.tick_seconds, self._on_tick)
         self._clock.tick()
         self._task.disk.tick()
         self._task.wake()

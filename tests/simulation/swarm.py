@@ -9,7 +9,6 @@ from pathlib import Path
 from random import Random
 from typing import Final
 
-from lms_cluster.node.node import REST_FACTOR
 from raft import Config, NodeId, NotProposed, OutcomeUnknown, ReadUnavailable
 from tests.simulation.chaos import FAULTS, Chaos, Profile, draw_profile
 from tests.simulation.checkers import agrees
@@ -25,8 +24,6 @@ from tests.simulation.rollbacks import Rollbacks
 STEP_SECONDS: Final = 0.25
 WITH_ROLLBACKS: Final = 0.3
 """The share of seeds in which disks are rolled back, and the members stay the same."""
-QUIET: Final = 0.3
-"""The share of seeds with long pauses."""
 RECOVERY_SECONDS_MAX: Final = 60.0
 """The simulated time in which a repaired quorum must make progress, about sixty election timeouts."""
 
@@ -45,11 +42,9 @@ class Report:
     """Empty if there was none."""
 
 
-def run_seed(
-    seed: int, *, defer_commit_index: bool = True, keeps_evidence: bool = True, rests: bool = True
-) -> Report:
-    """Real nodes defer the commit index, let requests confirm reads, keep evidence, and rest. Seeds that were
-    found without that run differently with it. The first argument stands for the first two."""
+def run_seed(seed: int, *, defer_commit_index: bool = True, keeps_evidence: bool = True) -> Report:
+    """Real nodes defer the commit index, let requests confirm reads, and keep evidence. Seeds that were found
+    without that run differently with it. The first argument stands for the first two."""
     random = Random(f"{seed} swarm")
     profile = draw_profile(random, tuple(FAULTS))
     config = replace(
@@ -60,23 +55,8 @@ def run_seed(
     if keeps_evidence and not profile.has_classroom and random.random() < WITH_ROLLBACKS:
         faults = profile.faults | {"membership change": 0.0, "node joins": 0.0}
         profile = replace(profile, faults=faults, has_rollbacks=True)
-    if rests:
-        profile = _resting(profile, Random(f"{seed} rest"))
     with memory_folder() as folder:
         return _run(folder, seed, profile, random)
-
-
-def _resting(profile: Profile, random: Random) -> Profile:
-    """In quiet seeds, clients and faults leave pauses, so that faults hit nodes that rest or wake up."""
-    profile = replace(profile, config=replace(profile.config, rest_factor=REST_FACTOR))
-    if random.random() >= QUIET:
-        return profile
-    return replace(
-        profile,
-        seconds=3 * profile.seconds,
-        pause_seconds=2.0 * profile.clients,
-        faults={kind: share / 4 for kind, share in profile.faults.items()},
-    )
 
 
 def run_file_seed(seed: int) -> Report:

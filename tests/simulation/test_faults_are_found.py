@@ -50,6 +50,6 @@ def test_a_seed_finds_the_fault(
     fault: Callable[[pytest.MonkeyPatch], None], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     seed, violation = FAULTS[fault]
-    assert not run_seed(seed, defer_commit_index=False, keeps_evidence=False, rests=False).violation
+    assert not run_seed(seed, defer_commit_index=False, keeps_evidence=False).violation
     fault(monkeypatch)
-    assert violation in run_seed(seed, defer_commit_index=False, keeps_evidence=False, rests=False).violation
+    assert violation in run_seed(seed, defer_commit_index=False, keeps_evidence=False).violation

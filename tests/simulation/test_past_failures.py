@@ -26,15 +26,15 @@ SEEDS = {
 
 @pytest.mark.parametrize("seed", SEEDS)
 def test_a_seed_that_failed_once_fails_no_more(seed: int) -> None:
-    report = run_seed(seed, defer_commit_index=False, keeps_evidence=False, rests=False)
+    report = run_seed(seed, defer_commit_index=False, keeps_evidence=False)
     assert not report.violation, f"{SEEDS[seed]}\n{report.violation}"
 
 
 def test_a_copy_of_another_disk_is_no_part_of_the_quorum_that_heals() -> None:
     """In this seed, it is put in place at the last moment."""
-    assert not run_seed(142, keeps_evidence=False, rests=False).violation
+    assert not run_seed(142, keeps_evidence=False).violation
 
 
 def test_the_change_of_a_joining_node_is_not_taken_for_that_of_a_refused_operator() -> None:
     """In this seed, the node dies while the leader works on its call, and an operator asks for the same."""
-    assert not run_seed(4700326, rests=False).violation
+    assert not run_seed(4700326).violation

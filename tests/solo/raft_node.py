@@ -17,8 +17,6 @@ class SoloRaftNode(RaftNode):
     """Takes the place of a RaftNode for what the services ask of one: `propose`, `read_index`, `status`. It
     neither elects nor replicates, and keeps no log. `clock` gives the time of day in seconds."""
 
-    sleep = staticmethod(asyncio.sleep)
-
     def __init__(self, classroom: Classroom, clock: Callable[[], float]) -> None:
         self.node_id = NODE_ID
         self._classroom = classroom

@@ -65,7 +65,6 @@ class ComparingNode:
             membership=status.membership,
             status=lambda: status,
             transfer_leadership=self._transfer,
-            sleep=asyncio.sleep,
         )
         others = {other: other for other in cluster.ahead if other != node_id}
         self.monitor = ClockMonitor(
