@@ -37,6 +37,9 @@ async def test_an_edit_reads_its_own_row_and_a_colleagues_edit_reads_all(site, m
     await Course(site.client).assign()
     colleague, grace, asked = await site.other("alan"), await open_grid(site), []
     page = grace.page
+    # A page learns the version of its overview only with the first change, which therefore reads all rows.
+    await colleague.say("/grade A1 edsger 5")
+    await expect(scores(grace).nth(1)).to_have_text("5*")
     page.on("request", lambda sent: "api/events" in sent.url or asked.append(sent))
     async with page.expect_response(lambda response: "api/events" in response.url):
         await page.keyboard.type("7\n")
